@@ -83,6 +83,14 @@ groups:
         annotations:
           summary: "the configuration of {{ $labels.job }} names a node of another group; both groups may act"
 
+      - alert: OrchestratorCannotWrite
+        expr: max by (job) (orchestrator_raft_findings{kind="no-quorum"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "too many nodes of {{ $labels.job }} have a full disk: dead masters are not replaced"
+
       - alert: OrchestratorGroupMisconfigured
         expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member|low-space|other-settings|login-refused|certificate-expiry"}) > 0
         for: 10m

@@ -119,13 +119,32 @@ class Examination {
       const auto heard = static_cast<std::size_t>(
           std::ranges::count_if(group_.members, [](const auto& member) { return member.is_voter && member.is_heard; }));
       const auto unable = static_cast<std::size_t>(std::ranges::count_if(group_.members, [](const auto& member) {
-        return member.is_voter && member.is_heard && !member.login_error.empty() && !member.has_previous_login;
+        return member.is_voter && member.is_heard &&
+               (member.is_low_on_space || (!member.login_error.empty() && !member.has_previous_login));
       }));
       const auto spare = heard - std::min(heard, quorum + unable);
       report_.failure_tolerance = spare;
       report_.summary = fmt::format("{} of {} voters in contact; the group survives {} more failure{}", heard,
                                     voters_.size(), spare, spare == 1 ? "" : "s");
+      check_disks(heard, quorum);
     }
+  }
+
+  void check_disks(std::size_t heard, std::size_t quorum) {
+    std::vector<std::string> full;
+    bool is_leader_full = false;
+    for (const auto& member : group_.members) {
+      if (member.is_voter && member.is_heard && member.is_low_on_space) {
+        full.push_back(title_of(member));
+        is_leader_full = is_leader_full || member.address == group_.leader;
+      }
+    }
+    if (full.empty() || (heard - full.size() >= quorum && !is_leader_full)) return;
+    report_.summary =
+        fmt::format("{} of {} voters can write; nothing is recovered", heard - full.size(), voters_.size());
+    add(Kind::no_quorum, Severity::error, "",
+        fmt::format("the group cannot record a recovery, because the disk is full on {}", fmt::join(full, " and ")),
+        "free space on the file system of RaftDataDir there");
   }
 
   void report_no_leader(std::size_t quorum) {
@@ -257,6 +276,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "certificate-expiry";
     case Kind::low_space:
       return "low-space";
+    case Kind::no_quorum:
+      return "no-quorum";
     case Kind::not_a_member:
       return "not-a-member";
   }

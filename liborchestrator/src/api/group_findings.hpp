@@ -25,6 +25,7 @@ struct GroupFinding {
     other_settings,  // a voter would act differently as the leader
     login_refused,   // a database server refuses a voter
     certificate_expiry,
+    no_quorum,  // the leader, or a majority of the voters, cannot write
   };
   enum class Severity { warning, error };
 
@@ -36,10 +37,10 @@ struct GroupFinding {
 };
 
 inline constexpr std::array group_finding_kinds{
-    GroupFinding::Kind::no_leader,         GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
-    GroupFinding::Kind::forwarding,        GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
-    GroupFinding::Kind::low_space,         GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused,
-    GroupFinding::Kind::certificate_expiry};
+    GroupFinding::Kind::no_leader,          GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
+    GroupFinding::Kind::forwarding,         GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
+    GroupFinding::Kind::low_space,          GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused,
+    GroupFinding::Kind::certificate_expiry, GroupFinding::Kind::no_quorum};
 
 [[nodiscard]] std::string_view to_string(GroupFinding::Kind kind) noexcept;          // "no-leader" …
 [[nodiscard]] std::string_view to_string(GroupFinding::Severity severity) noexcept;  // "warning", "error"

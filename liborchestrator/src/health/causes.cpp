@@ -85,6 +85,10 @@ bool loses_protection(const HealthProblem& cause, const HealthProblem& effect, c
          cause.instance == effect.instance && cause.hold == effect.hold;
 }
 
+bool follows_failed_target(const HealthProblem& cause, const HealthProblem& effect, const HealthVerdict& /*verdict*/) {
+  return cause.aspect == Aspect::endpoints && effect.point == Point::Kind::store;
+}
+
 // Accounts replicate, so all servers report the same one.
 bool repeats_account(const HealthProblem& cause, const HealthProblem& effect, const HealthVerdict& /*verdict*/) {
   return (effect.point == Point::Kind::password_expiry || effect.point == Point::Kind::missing_grants) &&
@@ -94,7 +98,7 @@ bool repeats_account(const HealthProblem& cause, const HealthProblem& effect, co
 // The first rule that applies counts.
 constexpr auto cause_rules =
     std::to_array<CauseRule>({follows_change_of_master, repeats_failure, follows_dead_source, follows_missing_replica,
-                              follows_missing_role, loses_protection, repeats_account});
+                              follows_missing_role, follows_failed_target, loses_protection, repeats_account});
 
 }  // namespace
 

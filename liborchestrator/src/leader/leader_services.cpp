@@ -197,6 +197,7 @@ topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_ex
   };
   result.hold = [self = weak_from_this()] { return self.lock(); };
   result.store_topology = [this] { return store_topology(*recorder_); };
+  result.check_program = ports.check_program;
   result.store_health = [this] { return publishing_->health(); };
   result.find_state_server = [backend = configuration.backend] { return read_state_server(backend); };
   return result;

@@ -20,12 +20,15 @@
 
 namespace orchestrator {
 
+using CheckProgram = decltype(topology::SupervisorPorts::check_program);
+
 // All of it outlives the services.
 struct LeaderPorts {
   StateClient& state;
   api::OperatorStore& operators;
   MasterMonitor& monitor;
   Metrics& metrics;
+  CheckProgram check_program;
 };
 
 // One object for each time that this node leads, so that nothing is left of the time before. Confined to one executor.

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "routing/command_target.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -122,6 +124,12 @@ std::vector<api::StoreHealth> health_of(const StoreSet& stores) {
     auto& entry = entry_for(all, member, health);
     entry.is_reachable = entry.is_reachable && health.is_reachable;
     entry.is_in_sync = entry.is_in_sync && health.is_in_sync;
+    entry.publishes = member.clusters.masters;
+    for (const auto& [key, error] : now.routing_errors) {
+      if (key.starts_with(member.place.prefix) && !error.ends_with(CommandTarget::still_running)) {
+        entry.routing_errors.emplace(key.substr(member.place.prefix.size()), error);
+      }
+    }
   }
   for (const auto& kind : stores.unconfigured()) {
     all.push_back({.store = kind, .is_reachable = false, .is_in_sync = false, .error = unconfigured_store_text(kind)});

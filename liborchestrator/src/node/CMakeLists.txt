@@ -29,6 +29,7 @@ add_library(orchestrator_node STATIC
   operator_store.cpp
   program_version.cpp
   problem_watch.cpp
+  program_checks.cpp
   readiness_port.cpp
   recovery_port.cpp
   recovery_watch.cpp

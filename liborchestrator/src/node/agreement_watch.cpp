@@ -57,8 +57,10 @@ std::string AgreementWatch::own_report() const {
   report["ExpiringCertificates"] = parts_.health.expiring_certificates();
   report["Ports"] = port_names(parts_.configuration.ports.get());
   for (const auto& refused : parts_.monitor.refused_logins()) {
-    report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
+    if (!refused.is_silent) report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
   }
+  auto& unresolved = report["Unresolved"].emplace_array();
+  for (const auto& server : parts_.monitor.unresolved_servers()) unresolved.emplace_back(server.to_string());
   return boost::json::serialize(report);
 }
 
@@ -77,7 +79,18 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
       !keys.empty() && differs_since_.try_emplace(member, Clock::now()).first->second + 10s < Clock::now();
   auto& status = members_[member];
   status.other_settings = has_lasted ? fmt::format("{}", fmt::join(keys, ", ")) : "";
-  const auto error = text_in(document, "/LoginError");
+  auto error = text_in(document, "/LoginError");
+  // The name of a server that is gone may have been removed on purpose.
+  for (std::size_t at = 0; const auto name = text_in(document, fmt::format("/Unresolved/{}", at)); ++at) {
+    const auto server = topology::parse_instance_key(*name);
+    const auto& detector = parts_.monitor.detector();
+    if (server &&
+        (detector.sees(*server) == topology::VoterView::Word::master_answers || detector.held_session(*server))) {
+      error = error.value_or(fmt::format(
+          "it cannot resolve {}, so it could not publish that server either; correct DNS or /etc/hosts there",
+          server->hostname));
+    }
+  }
   status.login_error = error.value_or(text_in(document, "/NewLoginError").value_or(""));
   status.has_previous_login = !error;
   status.expiring_certificates = text_in(document, "/ExpiringCertificates").value_or("");

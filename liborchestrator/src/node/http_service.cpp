@@ -32,8 +32,7 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       fleet_([this] { return parts_.controller.leader_services(); }, [this] { return parts_.controller.standby(); }),
       submission_([this] { return parts_.controller.leader_services(); }),
       recoveries_([this] { return parts_.controller.leader_services(); }),
-      readiness_(
-          executor_, [this] { return parts_.controller.leader_services(); }, parts.configuration.hooks),
+      readiness_([this] { return parts_.controller.leader_services(); }),
       operations_([this] { return parts_.controller.leader_services(); }),
       control_(parts.group, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),

@@ -26,6 +26,7 @@ LeadershipController::LeadershipController(asio::any_io_executor executor, const
       monitor_(parts.monitor),
       metrics_(parts.metrics),
       migration_(parts.migration),
+      check_program_(parts.check_program),
       configuration_(configuration),
       probing_(probing),
       changed_(executor, asio::steady_timer::time_point::max()) {
@@ -93,7 +94,8 @@ asio::awaitable<void> LeadershipController::start_leading() {
   const auto term = state_.term();
   std::string trouble;
   const auto imported = co_await migration_.import_as_leader();
-  auto made = LeaderServices::make(executor_, configuration_, {state_, operators_, monitor_, metrics_}, probing_);
+  auto made = LeaderServices::make(executor_, configuration_, {state_, operators_, monitor_, metrics_, check_program_},
+                                   probing_);
   if (made && imported) {
     const auto leader_services = std::move(*made);
     const auto seen = co_await operators_.refresh();  // recoveries must know of downtimes

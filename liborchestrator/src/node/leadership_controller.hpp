@@ -24,6 +24,7 @@ struct LeadershipParts {
   MasterMonitor& monitor;
   Metrics& metrics;
   GoMigration& migration;
+  CheckProgram check_program;
 };
 
 // Confined to one executor, whose last handler it outlives; what it refers to outlives it.
@@ -71,6 +72,7 @@ class LeadershipController {
   MasterMonitor& monitor_;
   Metrics& metrics_;
   GoMigration& migration_;
+  CheckProgram check_program_;
   const Configuration& configuration_;
   topology::Probing probing_;
   boost::asio::steady_timer changed_;

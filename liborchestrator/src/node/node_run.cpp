@@ -24,6 +24,7 @@
 #include "node/node_registry.hpp"
 #include "node/operator_store.hpp"
 #include "node/own_request.hpp"
+#include "node/program_checks.hpp"
 #include "node/program_version.hpp"
 #include "node/reloader.hpp"
 #include "node/service_status.hpp"
@@ -117,6 +118,7 @@ class Run final : public NodeRun {
                            [this] {
                              if (controller_) controller_->on_leading();
                            }}};
+  ProgramChecks program_checks_{context_.get_executor(), configuration_.hooks};
   std::unique_ptr<state::State> state_;
   std::unique_ptr<state::ReplicatedState> state_machine_;
   std::optional<TimedStateMachine> timed_state_machine_;
@@ -281,9 +283,10 @@ bool Run::make_group() {
         return voter_views_->ask(std::move(master), deadline);
       },
       log_supervisor);
-  controller_.emplace(executor, LeadershipParts{*group_, *state_client_, *operators_, *monitor_, metrics_, *migration_},
-                      configuration_,
-                      options_.discovers ? topology::Probing::continuous : topology::Probing::on_request);
+  const auto check_program = [this] { return program_checks_.check(health_->group_status()); };
+  controller_.emplace(
+      executor, LeadershipParts{*group_, *state_client_, *operators_, *monitor_, metrics_, *migration_, check_program},
+      configuration_, options_.discovers ? topology::Probing::continuous : topology::Probing::on_request);
   const auto leads = [this] { return controller_->leader_services() != nullptr; };
   node_registry_.emplace(executor, *state_client_, *group_, leads);
   voter_views_.emplace(executor, configuration_, *group_, *node_registry_);

@@ -3,15 +3,12 @@
 
 #include "api/readiness.hpp"
 #include "node/api_ports.hpp"
-#include "node/hook_examiner.hpp"
 
 namespace orchestrator {
 
 class LeaderReadiness final : public api::FailoverReadiness {
  public:
-  // The settings, which may change, outlive it.
-  LeaderReadiness(const boost::asio::any_io_executor& executor, LeaderServicesNow leader_services,
-                  const HookSettings& hooks);
+  explicit LeaderReadiness(LeaderServicesNow leader_services) : leader_services_(std::move(leader_services)) {}
 
   boost::asio::awaitable<topology::Result<Clusters>> readiness(std::optional<topology::ClusterId> cluster,
                                                                Settings settings) override;
@@ -19,11 +16,7 @@ class LeaderReadiness final : public api::FailoverReadiness {
   [[nodiscard]] std::vector<api::PublishedEndpoint> endpoints() const override;
 
  private:
-  boost::asio::awaitable<void> add_hook_points(Clusters& clusters);
-
   LeaderServicesNow leader_services_;
-  const HookSettings& hooks_;
-  HookExaminer examiner_;
 };
 
 }  // namespace orchestrator

@@ -235,7 +235,7 @@ asio::awaitable<kvstore::Result<kvstore::RoutingErrors>> CommandTarget::check_ro
       if (!job.failure.empty()) {
         errors.emplace(options_.prefix + alias, job.failure);
       } else if (job.runner && !job.is_applied && is_late) {
-        errors.emplace(options_.prefix + alias, "the commands for " + alias + " have not ended yet");
+        errors.emplace(options_.prefix + alias, "the commands for " + alias + std::string(still_running));
       }
     }
   }

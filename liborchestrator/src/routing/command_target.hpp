@@ -22,6 +22,8 @@ namespace orchestrator {
 class CommandTarget final : public kvstore::MemoryStoreOperations, public std::enable_shared_from_this<CommandTarget> {
  public:
   static constexpr std::string_view store_name = "PublishMasterProcesses";
+  // The end of the routing error of a command that has not failed.
+  static constexpr std::string_view still_running = " have not ended yet";
 
   struct Options {
     HookList list;

@@ -126,6 +126,9 @@ class FailureDetector {
   // not wait: a late answer starts a suspicion. Errors: Errc::connection_failed while there is no connection to use.
   [[nodiscard]] boost::asio::awaitable<Result<mysql::ResultSet>> query(InstanceKey master, std::string statement);
 
+  // The connection that is held to a watched replica, for one that admits no new session; empty if there is none.
+  [[nodiscard]] mysql::HeldSession held_session(const InstanceKey& replica) const;
+
   // Asked before a receiver is restarted, and again until it agrees. Meanwhile the replica's connection proves nothing,
   // once another replica has confirmed the failure. Must not block or throw. Null allows all restarts.
   void restrict_restarts(MayRestartReceiver may_restart);

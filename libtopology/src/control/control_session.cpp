@@ -62,11 +62,18 @@ asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect
   const auto timeout = deadline - std::chrono::steady_clock::now();
   const auto queries = std::exchange(options.first_queries, {});
   options.enables_autocommit = false;
-  auto session = co_await Session::connect(executor, options, deadline);
-  if (!session) {
-    co_return session.error();
+  std::shared_ptr<Session> session;
+  if (options.held_session) {
+    session = co_await options.held_session();
   }
-  std::unique_ptr<ControlSession> control(new ControlSession(std::move(*session)));
+  if (!session) {
+    auto connected = co_await Session::connect(executor, options, deadline);
+    if (!connected) {
+      co_return connected.error();
+    }
+    session = std::move(*connected);
+  }
+  std::unique_ptr<ControlSession> control(new ControlSession(std::move(session)));
   control->server.key = std::move(key);
   control->server.connection_id = control->session_->connection_id();
   for (const auto& query : queries) {

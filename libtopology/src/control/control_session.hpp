@@ -37,7 +37,7 @@ class ControlSession final : public ControlBackend {
                                          Deadline deadline) override;
 
  private:
-  explicit ControlSession(std::unique_ptr<Session> session) : session_(std::move(session)) {}
+  explicit ControlSession(std::shared_ptr<Session> session) : session_(std::move(session)) {}
 
   // In one round trip, if the server refuses none. After a refusal, those that restore something are still executed.
   Answer<void> run(ControlStatements statements, Deadline deadline);
@@ -49,7 +49,7 @@ class ControlSession final : public ControlBackend {
   Answer<void> learn_server(Deadline deadline);
   [[nodiscard]] Error refused(const StatementError& failure, const ControlStatement& statement) const;
 
-  std::unique_ptr<Session> session_;
+  std::shared_ptr<Session> session_;
   ControlStatements questions_;               // for the next call
   std::map<std::string, ResultSet> answers_;  // to the questions of the last exchange
   std::chrono::steady_clock::time_point answered_at_;

@@ -171,6 +171,7 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
   FailoverSettings settings;
   const auto missing = missing_privileges(answers.at(0), version);
   settings.may_promote = may_promote(missing, version);
+  settings.grants_hash = hash_of_grants(answers.at(0));
   for (const auto privilege : missing) {
     settings.missing_grants.push_back(grant_text(privilege, account));
   }

@@ -147,4 +147,12 @@ std::vector<std::string_view> missing_privileges(const ResultSet& grants, const 
   return missing;
 }
 
+std::size_t hash_of_grants(const ResultSet& grants) {
+  std::string text;
+  for (std::size_t at = 0; at < grants.size(); ++at) {
+    text += grants.row(at).text(std::size_t{0});
+  }
+  return std::hash<std::string>()(text);
+}
+
 }  // namespace topology::mysql

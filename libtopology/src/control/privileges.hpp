@@ -49,4 +49,7 @@ enum class Need {
 // The needed privileges that the rows of SHOW GRANTS lack, each once.
 [[nodiscard]] std::vector<std::string_view> missing_privileges(const ResultSet& grants, const ServerVersion& version);
 
+// Tells whether two results of SHOW GRANTS differ, without keeping their password hashes.
+[[nodiscard]] std::size_t hash_of_grants(const ResultSet& grants);
+
 }  // namespace topology::mysql

@@ -159,6 +159,8 @@ std::string_view to_string(Kind kind) noexcept {
       return "rescue";
     case Kind::only_copy:
       return "only-copy";
+    case Kind::quorum:
+      return "quorum";
     case Kind::galera:
       return "galera";
   }

@@ -35,6 +35,7 @@ class FailureDetector::Impl {
       }
     }
     watches_.swap(kept);
+    replicas_.clear();
     for (const auto& [key, watch] : kept) {
       watch->retire();
     }
@@ -43,6 +44,21 @@ class FailureDetector::Impl {
   [[nodiscard]] std::shared_ptr<MasterWatch> find(const InstanceKey& key) const {
     const auto found = watches_.find(key);
     return found == watches_.end() ? nullptr : found->second;
+  }
+
+  [[nodiscard]] mysql::HeldSession held_session(const InstanceKey& key) {
+    if (replicas_.empty()) {
+      for (const auto& [master, watch] : watches_) {
+        for (const auto& replica : watch->replicas()) {
+          replicas_.emplace(replica->key(), replica);
+        }
+      }
+    }
+    const auto found = replicas_.find(key);
+    if (found == replicas_.end() || !found->second->holds_session()) {
+      return nullptr;
+    }
+    return [replica = found->second] { return ReplicaWatch::lend_session(replica); };
   }
 
   [[nodiscard]] std::map<InstanceKey, VoterView::Word> troubled_views() const {
@@ -81,6 +97,7 @@ class FailureDetector::Impl {
  private:
   std::shared_ptr<DetectionContext> context_;
   std::unordered_map<InstanceKey, std::shared_ptr<MasterWatch>> watches_;
+  std::unordered_map<InstanceKey, std::shared_ptr<ReplicaWatch>> replicas_;  // an index that is built on demand
   bool stopped_ = false;
 };
 
@@ -157,6 +174,10 @@ asio::awaitable<Result<mysql::ResultSet>> FailureDetector::query(InstanceKey mas
   }
   auto rows = co_await MasterWatch::query(watch, std::move(statement));
   co_return rows;
+}
+
+mysql::HeldSession FailureDetector::held_session(const InstanceKey& replica) const {
+  return impl_->held_session(replica);
 }
 
 void FailureDetector::reconfigure(DetectionPolicy policy, std::shared_ptr<const mysql::ProbeSettings> settings) {

@@ -156,7 +156,11 @@ asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
       co_await self->restart_receiver();
     }
     co_await self->finish_restart();
+    const auto loan = std::exchange(self->wanted_loan_, {}).lock();
     co_await self->look();
+    if (loan) {
+      *loan = {std::move(self->session_), true};
+    }
     if (!self->retired_ && !self->wanted_again_) {
       const bool is_receiving = self->channel_ && self->channel_->io_thread == ThreadState::running;
       self->turn_.expires_at(
@@ -168,6 +172,32 @@ asio::awaitable<void> ReplicaWatch::run(std::shared_ptr<ReplicaWatch> self) {
     }
   }
   self->session_.reset();
+}
+
+asio::awaitable<std::shared_ptr<mysql::Session>> ReplicaWatch::lend_session(std::shared_ptr<ReplicaWatch> self) {
+  if (!self->lent_.expired() || !self->wanted_loan_.expired()) {
+    co_return nullptr;
+  }
+  const auto loan = std::make_shared<Loan>();
+  self->wanted_loan_ = loan;
+  self->look_now();
+  while (!loan->is_answered && !self->retired_ && self->holds_session()) {
+    co_await pause_for(std::chrono::milliseconds(1));
+  }
+  if (!loan->session) {
+    co_return nullptr;
+  }
+  loan->session->set_lost_handler(nullptr);
+  const auto give_back = [watch = std::weak_ptr(self)](mysql::Session* session) {
+    std::unique_ptr<mysql::Session> owned(session);
+    if (const auto owner = watch.lock(); owner && owned->is_alive()) {
+      owner->returned_ = std::move(owned);
+      owner->look_now();
+    }
+  };
+  std::shared_ptr<mysql::Session> session(loan->session.release(), give_back);
+  self->lent_ = session;
+  co_return session;
 }
 
 asio::awaitable<void> ReplicaWatch::connect() {
@@ -206,6 +236,17 @@ asio::awaitable<void> ReplicaWatch::connect() {
 
 asio::awaitable<void> ReplicaWatch::look() {
   const auto asked = Clock::now();
+  if (!lent_.expired()) {
+    if (suspected_) {
+      fell_silent();
+    }
+    co_return;
+  }
+  if (returned_) {
+    session_ = std::move(returned_);
+    session_->set_liveness_interval(std::chrono::milliseconds(0));
+    session_->set_lost_handler([this] { session_.reset(); });
+  }
   if (session_ && !settings_->has_same_login(*context_->settings, key_)) {
     session_.reset();
   }

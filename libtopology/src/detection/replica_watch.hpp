@@ -63,7 +63,17 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
   [[nodiscard]] ReplicaTestimony testimony() const;
   [[nodiscard]] bool is_reachable() const noexcept { return memory_.is_reachable(); }
 
+  // The connection is open, here or with a borrower.
+  [[nodiscard]] bool holds_session() const noexcept { return session_ || returned_ || !lent_.expired(); }
+  // Lends the connection once it has answered another check. Meanwhile the replica counts as silent in a suspicion.
+  static boost::asio::awaitable<std::shared_ptr<mysql::Session>> lend_session(std::shared_ptr<ReplicaWatch> self);
+
  private:
+  struct Loan {
+    std::unique_ptr<mysql::Session> session{};
+    bool is_answered = false;
+  };
+
   static boost::asio::awaitable<void> run(std::shared_ptr<ReplicaWatch> self);
   boost::asio::awaitable<void> look();
   boost::asio::awaitable<void> connect();
@@ -88,6 +98,9 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
 
   std::shared_ptr<const mysql::ProbeSettings> settings_;  // those that the session was made with
   std::unique_ptr<mysql::Session> session_;
+  std::weak_ptr<Loan> wanted_loan_;
+  std::weak_ptr<mysql::Session> lent_;
+  std::unique_ptr<mysql::Session> returned_;  // by a borrower; the next check takes it back
   ServerVersion version_;
   std::optional<ServerIdentity> identity_;
   std::optional<ReplicationChannel> channel_;  // from the master, at the latest look

@@ -66,6 +66,8 @@ class Server {
   [[nodiscard]] bool is_connected() const noexcept { return control_ != nullptr && control_->is_alive(); }
   // The next call opens a new session: a firewall may have dropped an idle one.
   void renew_session() noexcept { is_stale_ = true; }
+  // See ConnectOptions::held_session; for all later sessions.
+  void use_held_session(mysql::HeldSession held) { connect_.held_session = std::move(held); }
   // See ConnectOptions::first_queries; for the next session.
   void ask_at_login(std::vector<std::string> queries) { first_queries_ = std::move(queries); }
   // Shortens the timeouts of logins and liveness checks, for a server whose silence stops writes. Without a limit the

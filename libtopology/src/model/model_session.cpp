@@ -86,6 +86,7 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
   auto model = std::move(options.model);
   const auto key = options.server;
   const auto source_name = options.source_name();
+  const bool logs_in = !options.held_session;
   std::unique_ptr<ControlBackend> real;
   if (const auto known = model->servers.find(key); known == model->servers.end() || known->second.is_real) {
     auto connected = co_await ControlSession::connect(std::move(executor), std::move(options), deadline);
@@ -104,6 +105,9 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
   }
   if (modeled.is_dead) {
     co_return make_error(Errc::connection_failed, key.to_string() + ": assumed to be dead");
+  }
+  if (logs_in && modeled.login_error.code) {
+    co_return modeled.login_error;
   }
   co_return std::unique_ptr<ControlBackend>(new ModelSession(std::move(model), modeled, std::move(real)));
 }

@@ -253,6 +253,8 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
     channel.last_io_error = seen->second.last_io_error;
   } else if (source != nullptr && source->is_dead && channel.io_thread != ThreadState::running) {
     channel.last_io_errno = cannot_connect;
+  } else if (source != nullptr && source->is_dead && source->state.key != source_key(channel)) {
+    // The source has never been read, and its receivers have not noticed its death yet. They keep what they have.
   } else if (source != nullptr) {
     const auto sent = sent_by(*source);
     channel.io_thread = ThreadState::running;

@@ -27,7 +27,9 @@ target_sources(topology_supervisor PRIVATE
   readiness.cpp
   readiness_inputs.cpp
   readiness_log.cpp
+  readiness_path.cpp
   readiness_rules.cpp
+  scenario.cpp
   recommendations.cpp
   recovery_history.cpp
   readiness_data.cpp

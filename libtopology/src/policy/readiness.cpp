@@ -1,4 +1,4 @@
-// What people have decided comes first, then who could be promoted, then the servers' settings.
+// The path of a failover comes first, then who could be promoted, then the servers' settings.
 #include "policy/readiness.hpp"
 
 #include <algorithm>
@@ -6,7 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
 #include "policy/own_settings.hpp"
@@ -14,8 +13,9 @@
 #include "policy/readiness_action.hpp"
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_inputs.hpp"
+#include "policy/readiness_path.hpp"
 #include "policy/readiness_rules.hpp"
-#include "recovery/assessment.hpp"
+#include "policy/scenario.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
@@ -35,28 +35,6 @@ using Severity = Point::Severity;
 
 // A frozen master is judged after 1.5 s, and the steps after that take less than as long again.
 constexpr std::chrono::seconds time_to_replace_silent_master{3};
-
-Point point_of(const Blocker& blocker, const Finding& death) {
-  const auto point = [&](Kind kind) { return Point{Severity::prevents, kind, {}, blocker.reason}; };
-  if (blocker.kind == Blocker::Kind::global_switch) {
-    return with_hold(point(Kind::global_switch), Hold::Kind::global_switch, {"enable-global-recoveries"});
-  }
-  if (blocker.kind == Blocker::Kind::downtime) {
-    return death.cluster.pause.empty()
-               ? with_hold(point(Kind::downtime), Hold::Kind::downtime, {"end-downtime", death.key})
-               : with_hold(point(Kind::downtime), Hold::Kind::pause,
-                           {.operation = "resume", .cluster = death.cluster.alias});
-  }
-  return {Severity::prevents,
-          blocker.kind == Blocker::Kind::filter ? Kind::filter : Kind::excluded,
-          {},
-          blocker.reason,
-          blocker.remedy};
-}
-
-bool is_login_refused(const Error& error) {
-  return error.code == Errc::tls_failed || is_connection_refusal(error.number);
-}
 
 Point rehearsal_point(const InstanceKey& master, const MemberNote& note) {
   const bool has_worked = note.rescue_worked != std::chrono::sys_seconds();
@@ -88,16 +66,18 @@ class Assessment {
     if (!master_.group_secondaries.empty()) {
       return std::move(result_);  // MySQL itself replaces the primary of a replication group
     }
-    add_decisions();
+    const auto scenario = assume_deaths(cluster_, {master_.key()}, facts_.view, facts_.policy.analysis);
+    death_ = death_in(scenario);
+    result_.points = check_path(master_, death_, facts_);
+    result_.takeover_blockers = facts_.program.takeover_blockers;
     if (master_.instance() != nullptr && master_.instance()->is_galera_node) {
+      std::erase_if(result_.points, [](const Point& each) { return each.kind == Kind::old_master; });
       add(Severity::prevents, Kind::galera, master_.key(),
           "it is a Galera node, so no replica is promoted while other nodes may take writes",
           "if it fails, relocate its replicas below another node");
       return std::move(result_);
     }
-    add_other_writers();
-    add_dependencies();
-    add_stores();
+    add_outside_sources();
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
@@ -107,6 +87,10 @@ class Assessment {
     }
     add_repairs();
     add_change_of_master();
+    if (!can_replace(death_) && result_.is_ready()) {
+      add(Severity::prevents, Kind::no_candidate, master_.key(),
+          format("its failure would be {}, which starts no recovery", to_string(death_.code)));
+    }
     std::stable_sort(result_.points.begin(), result_.points.end(),
                      [](const Point& left, const Point& right) { return left.severity < right.severity; });
     return std::move(result_);
@@ -123,11 +107,15 @@ class Assessment {
     }
   }
 
-  // As the master's death would be found.
-  [[nodiscard]] Finding death() const {
-    Finding finding;
-    finding.key = master_.key();
+  // A master that the analysis leaves out still gets a finding, so that all of its blockers are listed.
+  [[nodiscard]] Finding death_in(const Scenario& scenario) const {
+    const auto* const analyzed = scenario.finding_of(master_.key());
+    auto finding = analyzed == nullptr ? Finding() : *analyzed;
     finding.cluster = result_.cluster;
+    if (analyzed != nullptr) {
+      return finding;
+    }
+    finding.key = master_.key();
     finding.code = AnalysisCode::dead_master;
     finding.recovery = RecoveryKind::master;
     finding.is_actionable = true;
@@ -138,54 +126,10 @@ class Assessment {
     return finding;
   }
 
-  void add_decisions() {
-    for (const auto& obstacle : obstacles_to(death(), facts_.recoveries)) {
-      add(point_of(obstacle, death()));
-    }
-    const auto recent = std::find_if(facts_.recent_recoveries.begin(), facts_.recent_recoveries.end(),
-                                     [&](const Recovery& each) { return each.cluster_id == cluster_.id; });
-    if (recent != facts_.recent_recoveries.end()) {
-      add(with_action(
-          {Severity::prevents,
-           Kind::recent_recovery,
-           {},
-           "the recovery of " + recent->key.to_string() +
-               " is not acknowledged; it blocks the next automatic one until " +
-               timestamp(recent->ended_at + own_.recovery_block.value_or(facts_.policy.recovery_block)) + " UTC"},
-          conditional({.operation = "ack-cluster-recoveries", .cluster = cluster_.alias})));
-      result_.points.back().remedy += " -r TEXT";
-    }
-    if (const auto* maintenance = maintenance_of(*facts_.view.annotations, master_.key(), facts_.view.now)) {
-      add(with_hold({Severity::prevents, Kind::downtime, master_.key(),
-                     "it is in maintenance by " + maintenance->owner + ", so its failure is not analyzed"},
-                    Hold::Kind::maintenance, {"end-maintenance", master_.key()}));
-    }
-    if (master_.matches(facts_.policy.analysis.ignore)) {
-      add(Severity::prevents, Kind::filter, master_.key(), "RecoveryIgnoreHostnameFilters matches its name",
-          "remove that pattern from RecoveryIgnoreHostnameFilters");
-    }
-  }
-
-  void add_other_writers() {
-    const auto writers = master_.observation->check.last_check_valid
-                             ? std::vector<InstanceKey>()
-                             : recovery::promoted_elsewhere(topology_, master_.key());
-    if (!writers.empty() && !master_.replicas.empty()) {
-      add(Severity::prevents, Kind::old_master, master_.key(),
-          format("its former replica {} takes writes, so a failover would make a second master", writers.front()),
-          format("relocate the remaining replicas below {}", writers.front()));
-    }
-  }
-
-  void add_dependencies() {
+  void add_outside_sources() {
     const auto* master = master_.instance();
     if (master == nullptr) {
       return;
-    }
-    if (facts_.state_server && is_same_server(*facts_.state_server, identity_of(*master))) {
-      add(facts_.policy.has_other_nodes ? Severity::weakens : Severity::prevents, Kind::state_on_master, master_.key(),
-          "this node keeps its state database on it, and cannot record a recovery while it is down",
-          "use BackendDB sqlite, or a MySQLOrchestratorHost outside this cluster");
     }
     std::string sources;
     for (const auto& channel : master->channels) {
@@ -201,33 +145,6 @@ class Assessment {
       add(Severity::weakens, Kind::outside_source, master_.key(),
           "it replicates from " + sources + ", outside this cluster; its successor would not",
           "set that replication up on the successor, for example in PostMasterFailoverProcesses");
-    }
-  }
-
-  void add_stores() {
-    std::string errors;
-    for (const auto& store : facts_.stores) {
-      if (!store.is_reachable) {
-        errors += (errors.empty() ? "" : "; ") +
-                  (store.error.starts_with(store.store) ? store.error : store.store + " (" + store.error + ")");
-      }
-    }
-    if (!errors.empty()) {
-      add(Severity::weakens, Kind::store, {}, "a new master could not be published to " + errors,
-          "repair the store; kv-status shows its state");
-    }
-    std::vector<std::string> problems;
-    std::vector<std::string> remedies;
-    for (const auto& store : facts_.stores) {
-      for (const auto& [alias, problem, remedy] : store.advice) {
-        if (alias == cluster_.alias) {
-          problems.push_back(store.store + ": " + problem);
-          remedies.insert(remedies.end(), std::ranges::count(remedies, remedy) == 0 ? 1 : 0, remedy);
-        }
-      }
-    }
-    if (!problems.empty()) {
-      add(Severity::weakens, Kind::store_settings, {}, join(problems, "; "), join(remedies, "; "));
     }
   }
 
@@ -309,8 +226,7 @@ class Assessment {
   }
 
   [[nodiscard]] Choice choose() {
-    const auto finding = death();
-    const FailureDetails details{finding, facts_.policy, std::nullopt};
+    const FailureDetails details{death_, facts_.policy, std::nullopt};
     auto failure = observed_master_failure(facts_.view, details, RecoveryOrder());
     for (auto& contender : failure.replicas) {
       const auto* settings = settings_of(contender.instance->key);
@@ -324,6 +240,8 @@ class Assessment {
       }
       if (contender.veto.empty() && settings != nullptr && !settings->may_promote) {
         contender.veto = "the orchestrator's account lacks privileges there";
+      } else if (const auto* const refused = facts_.refused_login(contender.instance->key)) {
+        contender.veto = "it accepts no new login: " + refused->error;
       }
     }
     const auto durability = std::exchange(failure.lost.durability, Durability::undeclared);
@@ -430,14 +348,6 @@ class Assessment {
     return choice_.successor ? Severity::weakens : Severity::prevents;
   }
 
-  [[nodiscard]] bool uses_gtids() const {
-    const auto by_gtid = [&](NodeIndex index) {
-      const auto& replica = topology_.node(index);
-      return replica.instance() != nullptr && replicates_by_gtid(*replica.instance());
-    };
-    return master_.replicas.size() < 2 || std::ranges::any_of(master_.replicas, by_gtid);
-  }
-
   [[nodiscard]] bool follows_by_markers(const Node& node) const {
     const auto* const instance = node.instance();
     return facts_.policy.recovery.pseudo_gtid.is_marker && instance != nullptr && !instance->version.is_mariadb() &&
@@ -454,7 +364,6 @@ class Assessment {
                                .settings = settings_of(node.key()),
                                .if_unfit = if_unfit(node),
                                .failover_time = time_to_replace_silent_master + patience,
-                               .cluster_uses_gtids = uses_gtids(),
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
                                .has_write_term = facts_.policy.durability(cluster_) == Durability::wait,
@@ -467,14 +376,15 @@ class Assessment {
       add(Severity::weakens, Kind::cannot_follow, node.key(),
           "it could not replicate from " + choice_.successor->to_string() + " and would be lost: " + lost->reason);
     }
-    const bool is_explained = std::any_of(points.begin(), points.end(),
+    const bool is_explained = facts_.refused_login(node.key()) != nullptr ||
+                              std::any_of(points.begin(), points.end(),
                                           [](const Point& point) { return point.severity == Severity::prevents; });
     const auto* verdict = verdict_on(node);
     if (!choice_.successor && !is_explained && verdict != nullptr && verdict->verdict == Verdict::excluded) {
       add(Severity::prevents, Kind::excluded, node.key(), "it cannot be promoted: " + verdict->reason);
     }
     std::move(points.begin(), points.end(), std::back_inserter(result_.points));
-    if (!is_downtimed) {
+    if (!is_downtimed || facts_.refused_login(node.key()) != nullptr) {
       add_silence(node);
     }
     if (!is_downtimed && node.instance() != nullptr && node.observation->check.last_check_valid && if_unfit(node)) {
@@ -507,19 +417,22 @@ class Assessment {
   void add_silence(const Node& node) {
     const auto& check = node.observation->check;
     const auto asked = facts_.settings.find(node.key());
-    if (!check.last_check_valid) {
+    if (const auto* const refused = facts_.refused_login(node.key())) {
+      // A recovery gives up no living replica unread, but it can read one through the detector's connection.
+      const bool is_needed = verdict_on(node) != nullptr && (!refused->has_held_session || !choice_.successor);
+      add(is_needed ? Severity::prevents : Severity::weakens, Kind::login_refused, node.key(),
+          (refused->is_silent ? "it answers on open connections, but a recovery could not log in: "
+                              : "a recovery could not log in: ") +
+              refused->error,
+          refused->is_silent ? "check the server's limit on open files, and the firewall rules for new connections"
+                             : "check MySQLTopologyUser, its password and the server's connection limits");
+    } else if (!check.last_check_valid) {
       add(Severity::unknown, Kind::unreachable, node.key(), why_silent(check));
       result_.points.back().is_pending = check.last_checked == SystemTime();
-    } else if (asked != facts_.settings.end() && !asked->second && is_login_refused(asked->second.error())) {
-      // A recovery opens new connections, and gives up no living replica unread.
-      add(verdict_on(node) == nullptr ? Severity::weakens : Severity::prevents, Kind::login_refused, node.key(),
-          "a recovery could not log in: " + asked->second.error().message(),
-          "check MySQLTopologyUser, its password and the server's connection limits");
     } else if (asked != facts_.settings.end() && !asked->second) {
       add(Severity::unknown, Kind::unreachable, node.key(),
           "its settings cannot be read: " + asked->second.error().message());
-    } else if (const auto refused = std::ranges::find(facts_.refused_logins, node.key(), &RefusedLogin::server);
-               refused != facts_.refused_logins.end() && refused->accepts_previous) {
+    } else if (std::ranges::count(facts_.refused_logins, node.key(), &RefusedLogin::server) > 0) {
       add(Severity::weakens, Kind::accounts, node.key(),
           "it accepts only the previous account or password, which a restart of this node forgets",
           "finish the rotation on the servers, or correct MySQLTopologyUser and its password");
@@ -531,12 +444,18 @@ class Assessment {
   const Topology& topology_;
   const Node& master_;
   const ClusterSettings own_ = facts_.policy.analysis.settings_of(cluster_);
+  Finding death_;
   Choice choice_;
   std::vector<InstanceKey> marker_followers_;
   ClusterReadiness result_;
 };
 
 }  // namespace
+
+const RefusedLogin* ReadinessFacts::refused_login(const InstanceKey& server) const {
+  const auto found = std::ranges::find(refused_logins, server, &RefusedLogin::server);
+  return found == refused_logins.end() || found->accepts_previous ? nullptr : &*found;
+}
 
 bool is_left_behind(const Cluster& cluster, const FleetView& view) {
   const auto& root = view.topology->node(cluster.root);

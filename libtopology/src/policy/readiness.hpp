@@ -23,6 +23,9 @@ using SettingsByServer = std::map<InstanceKey, Result<mysql::FailoverSettings>>;
 // What the controller finds in a cluster.
 using RepairPoints = std::function<std::vector<ReadinessPoint>(const Cluster&, const FleetView&)>;
 
+// What keeps the supervisor from starting the recovery of a finding, beyond obstacles_to().
+using SupervisorBlockers = std::function<std::vector<ReadinessPoint>(const Finding&)>;
+
 struct ReadinessFacts {
   const FleetView& view;
   const SupervisorPolicy& policy;
@@ -35,6 +38,12 @@ struct ReadinessFacts {
   RepairPoints repair_points{};  // may be empty
   bool has_rescue = false;       // RescueProcesses
   std::vector<RefusedLogin> refused_logins{};
+  SupervisorBlockers supervisor_blockers{};  // may be empty
+  ProgramReadiness program{};
+  std::vector<ClusterId> blocked_moves{};  // where a recent recovery blocks that of an intermediate master
+
+  // Null if a recovery could log in to the server.
+  [[nodiscard]] const RefusedLogin* refused_login(const InstanceKey& server) const;
 };
 
 // A server by itself that is downtimed or does not answer, such as a master that was replaced: nothing that anybody
@@ -44,8 +53,9 @@ struct ReadinessFacts {
 // The servers of a cluster whose settings matter and that answer. Pure.
 [[nodiscard]] std::vector<InstanceKey> servers_to_ask(const Topology& topology, const Cluster& cluster);
 
-// By the rules of a recovery, on the latest observations. What only the moment of a failure can tell (who has received
-// the most, whose relay log is applied) is left out. Points about downtimed servers are, too. Pure.
+// Checks each link of a failover by the rules of a recovery, on the latest observations. What only the moment of a
+// failure can tell (who has received the most, whose relay log is applied) is left out. Points about downtimed servers
+// are, too. A cluster that passes must still fail over on the model; see supervisor/predictions.hpp. Pure.
 [[nodiscard]] ClusterReadiness readiness_of(const Cluster& cluster, const ReadinessFacts& facts);
 
 }  // namespace topology::supervisor

@@ -70,10 +70,8 @@ std::optional<Point> missing_markers(const JudgedServer& server) {
   }
   const bool are_written = server.master_settings != nullptr && !server.master_settings->lacks_markers;
   return point(
-      !are_written                ? Severity::unknown
-      : server.cluster_uses_gtids ? Severity::weakens
-                                  : Severity::prevents,
-      Kind::no_gtid, "no recent Pseudo-GTID marker was found in its binary log, so it could not follow a new master",
+      are_written ? Severity::weakens : Severity::unknown, Kind::no_gtid,
+      "no recent Pseudo-GTID marker was found in its binary log, so it could not follow a new master",
       are_written ? "let the markers pass its replication filters" : "check that markers are written on the master");
 }
 
@@ -109,8 +107,8 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
   if (server.follows_by_markers) {
     return missing_markers(server);
   }
-  auto found = point(server.cluster_uses_gtids ? Severity::weakens : Severity::prevents, Kind::no_gtid,
-                     "it does not replicate by GTID, so it could not follow a new master", "");
+  auto found =
+      point(Severity::weakens, Kind::no_gtid, "it does not replicate by GTID, so it could not follow a new master", "");
   if (is_mariadb || instance.supports_mysql_gtid()) {
     return with_action(std::move(found), {"enable-gtid", instance.key});
   }

@@ -19,7 +19,6 @@ struct JudgedServer {
   // What it means when this one cannot be promoted: `prevents` when nobody can; nothing when nobody wants it to be.
   std::optional<ReadinessPoint::Severity> if_unfit{};
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
-  bool cluster_uses_gtids = true;              // true if any replica does, or if there is only one replica
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
   const mysql::FailoverSettings* master_settings = nullptr;
   bool has_write_term = false;  // its cluster has Durability::wait

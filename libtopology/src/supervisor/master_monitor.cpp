@@ -20,11 +20,11 @@ MasterMonitor::MasterMonitor(asio::any_io_executor executor, const SupervisorPol
       probe_(policy.probe),
       log_(std::move(log)),
       ask_voters_(std::move(voters)),
-      logins_(std::make_shared<LoginTrials>(executor)),
-      detector_(std::move(executor), this->policy(), probe_, events(),
+      detector_(executor, this->policy(), probe_, events(),
                 [this](InstanceKey master, mysql::Deadline deadline) {
                   return this->ask_voters(std::move(master), deadline);
-                }) {}
+                }),
+      logins_(std::make_shared<LoginTrials>(std::move(executor), detector_)) {}
 
 asio::awaitable<std::vector<VoterView>> MasterMonitor::ask_voters(InstanceKey master, mysql::Deadline deadline) {
   std::vector<VoterView> views;
@@ -45,11 +45,19 @@ void MasterMonitor::watch(std::vector<WatchedMaster> masters) {
 }
 
 void MasterMonitor::try_logins() {
-  logins_->start_due(*probe_);
+  logins_->start_due(*probe_, listener_ ? LoginTrials::Pace::leader : LoginTrials::Pace::follower);
 }
 
 std::vector<RefusedLogin> MasterMonitor::refused_logins() const {
-  return logins_->refused();
+  return logins_->failures();
+}
+
+std::vector<InstanceKey> MasterMonitor::unresolved_servers() const {
+  return logins_->unresolved();
+}
+
+MasterMonitor::ChangedLogins MasterMonitor::take_changed_logins() {
+  return logins_->take_changes();
 }
 
 bool MasterMonitor::confirm_login(const InstanceKey& server) {

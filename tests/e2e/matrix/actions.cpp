@@ -164,10 +164,8 @@ Outcome cause_failure(Cell& cell, const Action& action) {
   if (read(victim).is_writable && !cell.members.contains(&victim)) {
     const auto readiness = cell.command("failover-readiness -i " + victim.endpoint());
     outcome.predicted = readiness.exit_status == 0;
-    // Readiness must not count on luck: a short delay may end while the failure is detected, and replicas without
-    // GTIDs may be at the same position.
-    if (prevents(readiness.output, "it is delayed by 1 s") ||
-        prevents(readiness.output, "does not replicate by GTID")) {
+    // Readiness must not count on luck: a short delay may end while the failure is detected.
+    if (prevents(readiness.output, "it is delayed by 1 s")) {
       outcome.predicted.reset();
     }
     has_warned = contains(readiness.output, "if only it has the last transaction");

@@ -50,6 +50,16 @@ TEST_CASE("the failure tolerance counts the voters in contact against the quorum
   CHECK(report.findings.size() == silent);
 }
 
+TEST_CASE("a voter with a full disk is no spare, and a majority of them ends all recoveries") {
+  auto group = healthy_group(3);
+  group.members[1].is_low_on_space = true;
+  CHECK(examine_group(group).failure_tolerance == 0);
+  CHECK(outline(group) == "warning low-space host2:10008\n");
+  group.members[2].is_low_on_space = true;
+  CHECK(outline(group) == "error no-quorum \nwarning low-space host2:10008\nwarning low-space host3:10008\n");
+  CHECK_THAT(examine_group(group).findings.front().message, Contains("orc2 (host2:10008) and orc3"));
+}
+
 TEST_CASE("a replaced voter is silent and unlisted, and the command is safe for a shell") {
   auto group = healthy_group(4);
   group.members[2].address = "[::3]:10008";

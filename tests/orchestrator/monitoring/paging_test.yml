@@ -121,6 +121,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="OrchestratorSecondGroup"}', value: 1}
 
+  - name: full disks
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orchestrator",instance="a"}', values: 1x30}
+      - {series: 'orchestrator_raft_findings{job="orchestrator",kind="no-quorum"}', values: 1x9}
+    promql_expr_test:
+      - expr: group by (alertname) (max_over_time(ALERTS{alertstate="firing",severity="critical"}[1h]))
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="OrchestratorCannotWrite"}', value: 1}
+
   - name: broken forwarding
     interval: 1m
     input_series:

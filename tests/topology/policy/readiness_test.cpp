@@ -71,7 +71,9 @@ struct World {
     const FleetView view{std::make_shared<const topology::Topology>(fleet.build()),
                          std::make_shared<const Annotations>(annotations), topology_test::now};
     const auto policy = orchestrator::supervisor_policy(configuration);
-    const ReadinessFacts facts{view, policy, recoveries, recent_recoveries, settings, state_server, stores};
+    ReadinessFacts facts{view, policy, recoveries, recent_recoveries, settings, state_server, stores};
+    facts.refused_logins = refused_logins;
+    facts.program = program;
     return readiness_of(view.topology->cluster_of(topology_test::node(*view.topology, "db1")), facts);
   }
 
@@ -83,6 +85,8 @@ struct World {
   SettingsByServer settings;
   std::optional<topology::ServerIdentity> state_server;
   std::vector<StoreHealth> stores;
+  std::vector<RefusedLogin> refused_logins;
+  ProgramReadiness program;
 };
 
 // "ready db2", then "; severity kind host" for each point.
@@ -326,7 +330,7 @@ TEST_CASE("What a failover depends on or leaves behind is named") {
        [](World& world) {
          for (const auto* name : {"db2", "db3"}) world.fleet[name].channels[0].auto_position = false;
        },
-       "not ready db2; prevents no-gtid db2; prevents no-gtid db3"},
+       "ready db2; weakens no-gtid db2; weakens no-gtid db3"},
       {"without GTIDs, but with markers",
        [](World& world) {
          for (const auto* name : {"db1", "db2", "db3"}) world.fleet[name].gtid_mode = "OFF";
@@ -344,7 +348,20 @@ TEST_CASE("What a failover depends on or leaves behind is named") {
       {"the state is on a replica", [](World& world) { world.state_server = identity_of(world.fleet["db3"]); },
        "ready db2"},
       {"a store is down", [](World& world) { world.stores = {{.store = "consul", .is_reachable = false}}; },
-       "ready db2; weakens store"},
+       "not ready db2; prevents store"},
+      {"a store of other clusters is down",
+       [](World& world) {
+         world.stores = {{.store = "proxysql", .is_reachable = false, .publishes = [](const auto&) { return false; }}};
+       },
+       "ready db2"},
+      {"a command fails for this cluster",
+       [](World& world) { world.stores = {{.store = "commands", .routing_errors = {{"db1:3306", "exit status 1"}}}}; },
+       "not ready db2; prevents store"},
+      {"the group cannot write",
+       [](World& world) {
+         world.program.points = {{ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::quorum}};
+       },
+       "not ready db2; prevents quorum"},
       {"a store is being repaired", [](World& world) { world.stores = {{.store = "consul", .is_in_sync = false}}; },
        "ready db2"},
       {"the binary log is not synced", [](World& world) { world.said_by("db1").sync_binlog = 0; },
@@ -490,13 +507,22 @@ TEST_CASE("A cluster is not called ready where its recovery would not run or be 
           "not ready; prevents no-candidate db1; prevents not-receiving db2; prevents not-receiving db3");
   }
   SECTION("a replica refuses new logins") {
-    world.settings.insert_or_assign(key("db3"), topology::Error{topology::Errc::access_denied, "db3", 1045});
+    world.refused_logins = {{key("db3"), "access denied"}};
     CHECK(summary(world.readiness()) == "not ready db2; prevents login-refused db3");
   }
   SECTION("the master is a Galera node") {
     world.fleet["db1"].is_galera_node = true;
     CHECK(summary(world.readiness()) == "not ready; prevents galera db1");
   }
+}
+
+TEST_CASE("A replica that accepts no new login is not the successor, and is read through the held connection") {
+  World world;
+  world.refused_logins = {{.server = key("db2"), .error = "timed out", .is_silent = true, .has_held_session = true}};
+  CHECK(summary(world.readiness()) == "ready db3; weakens login-refused db2");
+  world.refused_logins.push_back({.server = key("db3"), .error = "access denied", .has_held_session = true});
+  CHECK(summary(world.readiness()) ==
+        "not ready; prevents no-candidate db1; prevents login-refused db2; prevents login-refused db3");
 }
 
 TEST_CASE("A safety setting without its input is reported") {

@@ -1,6 +1,7 @@
 // How to reach and authenticate with one server.
 #pragma once
 
+#include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -23,6 +24,10 @@ using Deadline = std::chrono::steady_clock::time_point;
 struct CredentialsView;
 struct TlsOptionsView;
 class ServerModel;
+class Session;
+
+// Lends a connection that is already open, until the result is released. The result is null if there is none.
+using HeldSession = std::function<boost::asio::awaitable<std::shared_ptr<Session>>()>;
 
 // An account of a server. The password appears in no error and no log.
 struct Credentials {
@@ -75,6 +80,8 @@ struct ConnectOptions {
   // Tried after that, in order: the previous password may never have reached the servers.
   std::vector<Credentials> older_credentials{};
   std::string refusal_note{};  // added to the error of a refused login, such as where the password is from
+  // For ServerControl only. Used in place of a login, for a server that accepts no new one. May be empty.
+  HeldSession held_session{};
 
   void use_only(Credentials account) {
     credentials = std::move(account);

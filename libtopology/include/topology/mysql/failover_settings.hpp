@@ -71,6 +71,7 @@ struct FailoverSettings {
   std::optional<std::uint64_t> max_binlog_size{};
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
+  std::size_t grants_hash = 0;  // changes with the privileges of the account
 };
 
 }  // namespace topology::mysql

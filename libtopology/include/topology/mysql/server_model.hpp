@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "topology/error.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/mysql/result_set.hpp"
 
@@ -22,7 +23,8 @@ class ServerModel {
     ServerState state{};
     BinlogCoordinates log_position{};
     bool is_real = false;
-    // Refuses connections. Receivers that were running get all that it has, as those of a healthy cluster would.
+    // Refuses connections. Receivers that were running get all that it has, as those of a healthy cluster would. If it
+    // has no state, they stay as they are.
     bool is_dead = false;
     std::map<std::string, ResultSet> answers{};  // unless it is real: the rows of statements; others give none
     std::set<std::uint64_t> sessions{};
@@ -32,6 +34,7 @@ class ServerModel {
     // The channel whose applier was behind when the real server was read. It stays there until that one has caught up.
     std::optional<ReplicationChannel> backlog{};
     InstanceKey source_name{};  // see ConnectOptions
+    Error login_error{};        // unless it is real: the error of every new session, if any
   };
 
   enum class Fault {

@@ -74,6 +74,11 @@ struct RecoveryOptions {
   std::shared_ptr<WriteTerms> write_terms = {};  // set by a Supervisor
   // apply_timeout also ends the wait for an applier that makes progress. ChoicePolicy::accept_any_loss implies this.
   bool is_apply_timeout_total = false;
+  // A replica that accepts no new login is read and stopped through such a connection, and is not promoted. May be
+  // empty, or return an empty function.
+  std::function<mysql::HeldSession(const InstanceKey&)> held_session = {};
+  // Whether the logins to a replica are known to hang, so that no slow one is waited for. May be empty.
+  std::function<bool(const InstanceKey&)> has_hanging_logins = {};
 };
 
 // What braces become in a call: see topology/views.hpp.

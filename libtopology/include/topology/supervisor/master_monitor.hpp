@@ -22,6 +22,9 @@ struct RefusedLogin {
   std::string error;
   bool accepts_previous = false;  // see ProbeSettings::previous_credentials
   bool is_full = false;           // it has reached a connection limit
+  bool is_silent = false;         // it answers on an open connection, but not on a new one
+  bool has_held_session = false;  // see FailureDetector::held_session()
+  std::chrono::steady_clock::time_point tried_at{};
 };
 
 // Confined to one executor, whose last handler it outlives.
@@ -52,9 +55,15 @@ class MasterMonitor {
   [[nodiscard]] boost::asio::awaitable<void> shutdown();
 
   // Open connections survive a change of the password. Call this every second, and it tries a new login to one server
-  // of each cluster within every minute.
+  // of each cluster within every minute. A leader of up to 60 servers tries each of them every ten seconds.
   void try_logins();
   [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
+  // The servers whose name this node could not resolve at their last trial.
+  [[nodiscard]] std::vector<InstanceKey> unresolved_servers() const;
+  // The servers whose privileges or answers to a login have changed since the last call, each with its
+  // FailoverSettings::grants_hash, or 0 after a failure.
+  using ChangedLogins = std::unordered_map<InstanceKey, std::size_t>;
+  [[nodiscard]] ChangedLogins take_changed_logins();
   // Whether a watched server has accepted a trial login in the last seconds. If not, it is tried soon.
   [[nodiscard]] bool confirm_login(const InstanceKey& server);
 
@@ -82,8 +91,8 @@ class MasterMonitor {
   std::optional<Listener> listener_;  // nothing while another node leads
   Judgements judgements_;
   std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> lost_only_here_;
-  std::shared_ptr<LoginTrials> logins_;
   FailureDetector detector_;
+  std::shared_ptr<LoginTrials> logins_;
 };
 
 }  // namespace topology::supervisor

@@ -81,6 +81,9 @@ struct SupervisorPorts {
   // Stores the latest observations for the next leader without the usual delay, after a master's role has changed. It
   // reports its own errors. May be empty.
   std::function<boost::asio::awaitable<void>()> store_topology;
+
+  // For readiness and what-if. It must return within a second or two. May be empty.
+  std::function<boost::asio::awaitable<ProgramReadiness>()> check_program;
 };
 
 }  // namespace topology::supervisor

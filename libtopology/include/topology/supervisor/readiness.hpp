@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,7 +70,7 @@ struct Hold {
 // One thing that is in the way of a failover, or that spoils it.
 struct ReadinessPoint {
   enum class Severity {
-    prevents,  // the master would not be replaced, or for lack of GTIDs no replica could follow the successor
+    prevents,  // the master would not be replaced, or clients would not be sent to its successor
     weakens,   // it would be, with less than could be had
     unknown,   // what could not be found out; says nothing against the cluster
     note,      // an optional improvement
@@ -98,7 +100,7 @@ struct ReadinessPoint {
     optional_grants,    // privileges that would improve a failover
     state_on_master,    // the orchestrator's own state is stored on the master
     old_master,         // the master has already been replaced
-    store,              // a key-value store cannot be reached
+    store,              // a new master could not be published to some target
     hook,               // a hook command cannot be run
     semi_sync_lowered,  // by a recovery or a restart
     events,             // scheduled events of the old master do not run on this one
@@ -131,6 +133,7 @@ struct ReadinessPoint {
     password_expiry,      // of the topology account
     certificate_expiry,   // of the server
     binary_log_size,      // max_binlog_size is so large that replicas are slow to connect
+    quorum,               // too few of the program's nodes can write, so no recovery could be recorded
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -182,7 +185,7 @@ struct ClusterReadiness {
   std::vector<std::string> origins{};   // see SupervisorPolicy
   std::vector<PlannedAction> plan{};    // the most urgent first
 
-  // If the master failed now, it would be replaced without anybody's help.
+  // If the master failed now, it would be replaced and its successor published, without any command.
   [[nodiscard]] bool is_ready() const noexcept;
 };
 
@@ -203,6 +206,14 @@ struct StoreHealth {
     std::string remedy{};
   };
   std::vector<Advice> advice{};  // about settings of the store that endanger a change of master
+  std::function<bool(const std::string& alias)> publishes{};  // whether it gets that cluster's master; empty: all
+  std::map<std::string, std::string> routing_errors{};        // why it does not route a cluster's clients, by alias
+};
+
+// What the program that runs a supervisor lacks for any failover, such as a quorum or a hook.
+struct ProgramReadiness {
+  std::vector<ReadinessPoint> points{};
+  std::vector<ReadinessPoint> takeover_blockers{};
 };
 
 // Whether the replica had been unreachable, or its receiver disconnected, for a while when its master was seen alive.

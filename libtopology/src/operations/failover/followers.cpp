@@ -85,6 +85,10 @@ asio::awaitable<void> Succession::repoint(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
   const auto successor = successor_->key();
   const auto running = context_.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
+  if (replica.accepts_no_connection()) {
+    // Without a free descriptor, a change of the source would leave it unable to open its relay log.
+    replica.exclude(replica.contender().veto);
+  }
   if (replica.is_usable() && !replica.is_frozen()) {
     co_await replica.refresh();  // what it had received was not final
   }

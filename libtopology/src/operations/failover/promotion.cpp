@@ -219,7 +219,7 @@ std::vector<ServerState> Succession::plan_ackers() const {
   std::vector<operations::Server*> followers;
   for (const auto& replica : replicas_.all()) {
     if (replica.get() != successor_ && replica->is_usable() && replica->will_receive() && !is_stuck(*replica) &&
-        obstacle_to(*replica).empty()) {
+        !replica->accepts_no_connection() && obstacle_to(*replica).empty()) {
       followers.push_back(&replica->server());
     }
   }

@@ -64,7 +64,8 @@ void ReplicaSession::set_trouble(const Error& error) {
   constexpr unsigned shutting_down = 1053;
   contender_.trouble = error.message();
   const bool refuses = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
-  unread_ = refuses ? Unread::alive : error.code == Errc::timeout ? Unread::silent : Unread::gone;
+  const bool lives = refuses || (login_error_.code && error.code == Errc::timeout);
+  unread_ = lives ? Unread::alive : error.code == Errc::timeout ? Unread::silent : Unread::gone;
 }
 
 void ReplicaSession::end_stall() noexcept {
@@ -174,6 +175,43 @@ std::vector<std::string> ReplicaSession::first_queries() const {
   return queries;
 }
 
+void ReplicaSession::renew(const std::function<void(Contender&)>& renew) {
+  renew(contender_);
+  if (login_error_.code) {
+    contender_.veto = "it accepts no new login: " + login_error_.message();
+    contender_.blocked_by = accepts_no_connection() ? contender_.veto : contender_.blocked_by;
+  }
+}
+
+// A login that is only slow gets slow_login_timeout before the detector's connection is used.
+asio::awaitable<Result<operations::Server::Turn>> ReplicaSession::log_in() {
+  server_.use_held_session(nullptr);
+  auto turn = co_await server_.take_turn();
+  if (std::exchange(login_error_, {}).code) {
+    contender_.veto.clear();
+    contender_.blocked_by.clear();
+    options_.renew(contender_);
+  }
+  if (turn || !options_.held_session || turn.error().code == Errc::wrong_server) {
+    co_return turn;
+  }
+  const bool may_be_slow = turn.error().code == Errc::timeout && login_timeout_ < slow_login_timeout &&
+                           !(options_.has_hanging_logins && options_.has_hanging_logins(key()));
+  auto held = may_be_slow ? nullptr : options_.held_session(key());
+  if (!held) {
+    co_return turn;
+  }
+  server_.use_held_session(std::move(held));
+  server_.login_timeout = options_.connect_timeout;
+  auto borrowed = co_await server_.take_turn();
+  if (!borrowed) {
+    co_return turn;
+  }
+  login_error_ = turn.error();
+  renew([](Contender&) {});
+  co_return borrowed;
+}
+
 asio::awaitable<void> ReplicaSession::open() {
   constexpr std::chrono::milliseconds silent_limit{300};
   contender_.trouble.clear();
@@ -184,7 +222,7 @@ asio::awaitable<void> ReplicaSession::open() {
   const auto begun = steady_clock::now();
   bool is_mariadb = false;
   {
-    const auto turn = co_await server_.take_turn();
+    const auto turn = co_await log_in();
     if (!turn) {
       set_trouble(turn.error());
       co_return;
@@ -194,7 +232,8 @@ asio::awaitable<void> ReplicaSession::open() {
   contender_.is_silent = false;
   server_.login_timeout = login_timeout_;
   // A login that is late has given up on the credentials query, which would hang again.
-  if (checks_account && (options_.credentials_query.empty() || steady_clock::now() - begun < login_timeout_)) {
+  if (checks_account && !login_error_.code &&
+      (options_.credentials_query.empty() || steady_clock::now() - begun < login_timeout_)) {
     mysql::SourceChange known;
     const auto found = co_await ask_for_account(context_.engine, server_, known);
     trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;

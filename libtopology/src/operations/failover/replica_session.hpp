@@ -44,11 +44,15 @@ class ReplicaSession {
     alive,   // it refuses the session or a statement, or accepts logins while a statement hangs
   };
   [[nodiscard]] bool is_unread(Unread reason) const noexcept { return !is_usable() && unread_ == reason; }
+  // It is read through the detector's connection, because it answers no new one. No other server could connect either.
+  [[nodiscard]] bool accepts_no_connection() const noexcept {
+    return is_usable() && login_error_.code && !is_from_server(login_error_);
+  }
   // It counts as unreadable from now on.
   void exclude(std::string reason) { contender_.trouble = std::move(reason); }
   // It is not to be chosen any more. If it still answers, what it has received counts, and it may follow.
   boost::asio::awaitable<void> fail(std::string reason);
-  void renew(const std::function<void(Contender&)>& renew) { renew(contender_); }
+  void renew(const std::function<void(Contender&)>& renew);
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
 
   // Its receiver ran, and was read back as stopped: what it has received is final, and it acknowledges nothing more.
@@ -187,6 +191,7 @@ class ReplicaSession {
   // them: its applier then stands still, and cannot be stopped, until the wait times out.
   [[nodiscard]] Done suspend_semi_sync();
   [[nodiscard]] Done keep_relay_log();
+  [[nodiscard]] boost::asio::awaitable<Result<operations::Server::Turn>> log_in();
   [[nodiscard]] Done stop_receiver(std::chrono::milliseconds timeout);
   void take_state();
   // After a call of the engine that has read the server, or tried to since that time.
@@ -216,6 +221,7 @@ class ReplicaSession {
   bool has_rolled_back_ = false;
   Unread unread_ = Unread::gone;
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
+  Error login_error_;  // of the latest login, while the detector's connection is used instead
   bool applier_lingers_ = false;
   TransactionSet purged_;  // MariaDB, whose state does not tell
   std::optional<ApplyLimit> apply_limit_;

@@ -69,8 +69,8 @@ boost::asio::awaitable<bool> Succession::read_slow_replicas() {
 // One that was unreadable before the failure does not count: it would prevent every failover.
 bool Succession::may_hold_more(const ReplicaSession& replica) const {
   using Unread = ReplicaSession::Unread;
-  const bool lives =
-      replica.is_unread(Unread::alive) || (replica.is_unread(Unread::silent) && context_.is_answering(replica.key()));
+  const bool lives = replica.accepts_no_connection() || replica.is_unread(Unread::alive) ||
+                     (replica.is_unread(Unread::silent) && context_.is_answering(replica.key()));
   if (!lives || !replica.contender().staleness.empty() || master_lives_ || policy_.accept_any_loss) {
     return false;
   }
@@ -78,7 +78,8 @@ bool Succession::may_hold_more(const ReplicaSession& replica) const {
   const auto* channel = replica.channel();
   const auto& state = replica.contender().state;
   const auto has_as_much = [&](const auto& other) {
-    return other->is_usable() && other->contender().state.received.contains(state.received);
+    return other->is_usable() && !other->accepts_no_connection() &&
+           other->contender().state.received.contains(state.received);
   };
   return channel == nullptr || channel->io_thread == ThreadState::running || has_uncounted_relay_log(state, lost_) ||
          std::ranges::none_of(replicas_.all(), has_as_much);
@@ -86,6 +87,11 @@ bool Succession::may_hold_more(const ReplicaSession& replica) const {
 
 bool Succession::refuse_for_unread_replica() {
   const auto& all = replicas_.all();
+  for (const auto& replica : all) {
+    if (policy_.accept_any_loss && replica->accepts_no_connection()) {
+      replica->exclude(replica->contender().veto);  // so that the successor does not try to catch up from it
+    }
+  }
   const auto unread =
       std::ranges::find_if(all, [this](const auto& replica) { return !is_slow(*replica) && may_hold_more(*replica); });
   if (unread == all.end()) {
@@ -93,7 +99,7 @@ bool Succession::refuse_for_unread_replica() {
   }
   report_.choice = {};
   report_.choice.refusal =
-      (*unread)->contender().trouble +
+      ((*unread)->is_usable() ? (*unread)->contender().veto : (*unread)->contender().trouble) +
       "; it lives and may have transactions that the others lack; --accept-data-loss gives them up";
   context_.failed(Step::choose, RecoveryContext::Clock::now(), (*unread)->key(), report_.choice.refusal);
   report_.end = RecoveryEnd::no_successor;
