@@ -64,15 +64,16 @@ bool within(std::chrono::milliseconds limit, const std::function<bool()>& condit
   return support::wait_until(holds, limit, 250ms);
 }
 
-Deployment::Deployment(sandbox::Flavour flavour, const std::string& server_program, Load load)
+Deployment::Deployment(sandbox::Flavour flavour, const std::string& server_program, Load load, std::string consul_token)
     : node_programs_(all_sites.size(), server_program),
       network_(sandbox::hosts_or_skip(store_host + 2)),
       outside_(network_, store_host + 1) {
   const auto programs = sandbox::found_or_skip(sandbox::find_database(flavour));
   {
     const sandbox::Hosts::Visit visit(network_, store_host);
-    consul_.emplace(sandbox::found_or_skip(sandbox::find_consul()),
-                    sandbox::ConsulOptions{.host = sandbox::Hosts::address(store_host)});
+    consul_.emplace(
+        sandbox::found_or_skip(sandbox::find_consul()),
+        sandbox::ConsulOptions{.acl_token = std::move(consul_token), .host = sandbox::Hosts::address(store_host)});
   }
   auto settings = load == Load::busy ? Workload::server_settings() : std::vector<std::string>();
   settings.insert(settings.end(), {"innodb-use-native-aio=OFF", "loose-innodb-log-writer-threads=OFF",
@@ -269,14 +270,18 @@ bool Deployment::takes_writes(std::chrono::milliseconds limit) const {
 
 void Deployment::start_node(Site site) {
   const auto here = node_directory(site);
-  nodes_.at(site).emplace(
-      sandbox::ProcessOptions{{node_programs_.at(site), "-config", "orchestrator.conf.json", "http"},
-                              here / "log",
-                              here,
-                              {{"LD_PRELOAD", SITES_PRELOAD},
-                               {"ASAN_OPTIONS", "verify_asan_link_order=0"},
-                               {"CLOCK_SHIFT", here / "clock"},
-                               {"STATEMENT_GATE", here / "gate"}}});
+  std::vector<std::string> command{node_programs_.at(site), "-config", "orchestrator.conf.json", "http"};
+  if (fs::exists(here / "hosts")) {
+    command.insert(command.begin(), {"/usr/bin/env", "unshare", "-m", "sh", "-c",
+                                     R"(mount --bind hosts /etc/hosts && exec "$@")", "sh"});
+  }
+  nodes_.at(site).emplace(sandbox::ProcessOptions{command,
+                                                  here / "log",
+                                                  here,
+                                                  {{"LD_PRELOAD", SITES_PRELOAD},
+                                                   {"ASAN_OPTIONS", "verify_asan_link_order=0"},
+                                                   {"CLOCK_SHIFT", here / "clock"},
+                                                   {"STATEMENT_GATE", here / "gate"}}});
 }
 
 void Deployment::start(const Hosts& hosts) {

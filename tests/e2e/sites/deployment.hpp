@@ -48,8 +48,8 @@ enum class Load { light, busy };
 // each test program. Failures are exceptions.
 class Deployment {
  public:
-  // `server_program` runs setup and the nodes.
-  Deployment(sandbox::Flavour flavour, const std::string& server_program, Load load);
+  // `server_program` runs setup and the nodes. With a management token, Consul denies whatever no ACL allows.
+  Deployment(sandbox::Flavour flavour, const std::string& server_program, Load load, std::string consul_token = "");
   Deployment(const Deployment&) = delete;
   Deployment& operator=(const Deployment&) = delete;
   ~Deployment();
@@ -78,6 +78,10 @@ class Deployment {
   [[nodiscard]] Workload* workload() { return workload_ ? &*workload_ : nullptr; }
   [[nodiscard]] std::filesystem::path node_directory(Site site) const;
 
+  [[nodiscard]] sandbox::ConsulAgent& consul() { return *consul_; }
+  [[nodiscard]] pid_t node_process(Site site) const { return nodes_.at(site).value().pid(); }
+
+  // A node takes the file "hosts" in its directory, if there is one, for /etc/hosts.
   void start(const Hosts& hosts);
   void kill(const Hosts& hosts);
   void freeze(const Hosts& hosts);

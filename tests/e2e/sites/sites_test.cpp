@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "catch.hpp"
+#include "claims.hpp"
 #include "rounds.hpp"
 
 namespace {
@@ -17,25 +18,30 @@ std::string variable(const char* name, const char* otherwise) {
 }
 
 // "clock+crash"
-std::vector<const Fault*> named_faults(const std::string& round) {
+std::vector<const Fault*> named_faults(const std::string& round, const std::vector<Fault>& known = faults()) {
   std::vector<const Fault*> found;
   std::istringstream names(round);
   for (std::string name; std::getline(names, name, '+');) {
-    const auto fault = std::ranges::find(faults(), name, &Fault::name);
-    if (fault == faults().end()) throw std::invalid_argument("no fault is named " + name);
+    const auto fault = std::ranges::find(known, name, &Fault::name);
+    if (fault == known.end()) throw std::invalid_argument("no fault is named " + name);
     found.push_back(&*fault);
   }
   return found;
 }
 
+enum class Services { consul, all };
+
 void on_three_sites(const std::function<void(Rounds&, Deployment&)>& play,
-                    const std::string& server_program = e2e::program("orchestrator")) {
+                    const std::string& server_program = e2e::program("orchestrator"),
+                    Services services = Services::consul) {
   const auto vendor = variable("CHAOS_DATABASE", "mariadb");
   const auto seed = std::stoull(variable("CHAOS_SEED", "1"));
   Deployment sites(vendor == "mysql" ? sandbox::Flavour::mysql : sandbox::Flavour::mariadb, server_program,
-                   variable("CHAOS_LOAD", "light") == "busy" ? Load::busy : Load::light);
+                   variable("CHAOS_LOAD", "light") == "busy" ? Load::busy : Load::light,
+                   services == Services::all ? std::string(consul_management_token) : "");
   std::string violation;
   try {
+    if (services == Services::all) add_site_services(sites);
     Rounds rounds(sites, seed);
     play(rounds, sites);
     std::printf("ran three sites on %s with seed %llu: %s\n", vendor.c_str(), seed, rounds.summary().c_str());
@@ -74,6 +80,16 @@ TEST_CASE("Three sites lose no acknowledged commit in random faults", "[.][chaos
     while (std::chrono::steady_clock::now() < end) rounds.play(rounds.draw());
     CHECK(rounds.share_without_operator() >= 0.95);
   });
+}
+
+TEST_CASE("FAILOVER yes and no are both true, whichever link is broken", "[.][claims]") {
+  const auto play = [](Rounds& rounds, Deployment& /*sites*/) {
+    const auto names = variable("CLAIM_LINKS", "descriptors-of-one-replica read-only-token disks-of-followers");
+    std::istringstream chosen(names);
+    for (std::string name; names != "all" && chosen >> name;) rounds.play(named_faults(name, broken_links()));
+    for (const auto& link : names == "all" ? broken_links() : std::vector<Fault>()) rounds.play({&link});
+  };
+  on_three_sites(play, e2e::program("orchestrator"), Services::all);
 }
 
 TEST_CASE("A group of an earlier release fails over without loss at each step of its upgrade", "[.][upgrade]") {
