@@ -1,4 +1,8 @@
 // Decides whether a cluster takes writes, and on one server only.
+#include <fmt/format.h>
+
+#include <cmath>
+
 #include "health/steps.hpp"
 #include "topology/durability.hpp"
 
@@ -12,6 +16,14 @@ bool waits_for_replicas(const topology::Finding& finding) {
          (finding.code == Code::locked_semi_sync_master_hypothesis && facts.cannot_commit) ||
          (finding.code == Code::master_cannot_commit && facts.is_blocked_by_semi_sync &&
           facts.count_valid_replicas == 0);
+}
+
+std::string describe_transfer(std::uint64_t bytes_left) {
+  constexpr double megabyte = 1e6;
+  return "its master waits for semi-sync replicas that are receiving its binary log" +
+         (bytes_left == 0 ? ""
+                          : fmt::format("; up to {:.1f} MB are left",
+                                        std::ceil(static_cast<double>(bytes_left) / megabyte * 10) / 10));
 }
 
 class WriteAssessment {
@@ -69,6 +81,9 @@ class WriteAssessment {
                                     {"start it or, if it runs, use attach-replica or reattach-replica"})
                        : add_outage(name, "its master is down", dead_master_remedy());
       verdict_.problems.back().analysis = Code::dead_master;
+    } else if (finding != nullptr && finding->facts.bytes_to_send && code == Code::master_cannot_commit) {
+      add_outage(topology::to_string(code), describe_transfer(*finding->facts.bytes_to_send),
+                 {"wait; commits go on when the transfer ends. Smaller transactions or a faster link avoid this"});
     } else if (finding != nullptr && waits_for_replicas(*finding)) {
       add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
                  make_remedy("start a semi-sync replica, or accept asynchronous commits: ",

@@ -44,6 +44,8 @@ struct CommitStall {
   std::string cause{};              // for people
   // Its replicas are ready to acknowledge, no release has helped, and its cluster has a declared durability.
   bool is_stuck = false;
+  // Set while a replica that it waits for is receiving: the bytes that are left, or 0 if that is not known.
+  std::optional<std::uint64_t> bytes_to_send{};
 };
 
 // What the picture does not show.

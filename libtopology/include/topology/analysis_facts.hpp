@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 namespace topology {
 
@@ -73,7 +74,8 @@ struct AnalysisFacts {
   bool is_replaced_as_stuck = false;     // it has lasted so long that the policy replaces the master
   bool is_successor = false;             // of an old master that has not rejoined
   bool is_semi_sync_lowered = false;
-  bool is_stuck_on_acknowledgements = false;  // see CommitStall::is_stuck
+  bool is_stuck_on_acknowledgements = false;     // see CommitStall::is_stuck
+  std::optional<std::uint64_t> bytes_to_send{};  // see CommitStall
 
   // It is to be replaced, and might commit again at any moment.
   [[nodiscard]] bool must_be_fenced_first() const noexcept {

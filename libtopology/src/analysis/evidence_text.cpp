@@ -150,7 +150,9 @@ void explain_code(const Topology& topology, const Node& node, const Finding& fin
   using Code = AnalysisCode;
   const auto is_one_of = [&finding](auto... codes) { return ((finding.code == codes) || ...); };
   if (is_one_of(Code::master_cannot_commit)) {
-    if (!finding.facts.is_replaced_as_stuck) {
+    if (finding.facts.bytes_to_send) {
+      sentences.push_back("its replicas are receiving, so it is not replaced");
+    } else if (!finding.facts.is_replaced_as_stuck) {
       sentences.push_back(
           "it is replaced only by force-master-failover, or after RecoverStuckMasterSeconds if "
           "RecoverStuckMasterClusterFilters names its cluster, or if the cluster has a Durability and its replicas "

@@ -159,9 +159,10 @@ void take_stall(AnalysisFacts& facts, const CommitStall& stall, const Cluster& c
   facts.cannot_commit = true;
   facts.is_blocked_by_semi_sync = stall.waits_for_replicas;
   facts.is_stuck_on_acknowledgements = stall.is_stuck;
+  facts.bytes_to_send = stall.bytes_to_send;
   facts.is_replaced_as_stuck =
-      stall.is_stuck || (facts.count_valid_receiving_replicas > 0 && now - stall.since >= policy.stuck_master_timeout &&
-                         policy.recovers_stuck_master(cluster));
+      stall.is_stuck || (facts.count_valid_receiving_replicas > 0 && !stall.bytes_to_send &&
+                         now - stall.since >= policy.stuck_master_timeout && policy.recovers_stuck_master(cluster));
   // It answers pings. MariaDB's probe hangs behind two waiting commits, so the probed count of clients is outdated.
   if (stall.waits_for_replicas && facts.reachability != Reachability::answers) {
     facts.reachability = Reachability::answers;

@@ -141,8 +141,8 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
          log_bin, log_replica_updates, binlog_format, binlog_row_image, self_coordinates, gtid_mode, executed_gtid_set,
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
          has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
-         is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id, started] =
-      value;
+         is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id, started,
+         bytes_received] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);

@@ -112,6 +112,8 @@ class Decoder {
       if (status.row(i).text(std::size_t{0}) == "Uptime") {
         instance().uptime = std::chrono::seconds(status.row(i).number<std::int64_t>("Value").value_or(0));
         instance().started = decode_start(results_.get(Part::variables), instance().uptime);
+      } else if (status.row(i).text(std::size_t{0}) == "Bytes_received") {
+        instance().bytes_received = status.row(i).number<std::uint64_t>("Value").value_or(0);
       }
     }
     if (const auto& position = results_.get(Part::binlog_position); !position.empty()) {

@@ -167,6 +167,7 @@ constexpr std::array variable_names{
     "group_replication_group_name", "group_replication_single_primary_mode", "wsrep_on", "wsrep_provider"};
 
 constexpr std::array status_names{"Uptime",
+                                  "Bytes_received",
                                   "Rpl_semi_sync_master_status",
                                   "Rpl_semi_sync_master_clients",
                                   "Rpl_semi_sync_master_no_tx",

@@ -6,10 +6,42 @@
 #include "core/error_numbers.hpp"
 #include "policy/commit_watch.hpp"
 #include "policy/role_rules.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
 
 namespace {
+
+// In bytes a second. Probes cause much less traffic than that.
+constexpr double slowest_transfer = 16'000;
+
+double transferred_in(StalledMaster::Clock::duration time) {
+  return slowest_transfer * std::chrono::duration<double>(time).count();
+}
+
+// 0 if that is not known. MariaDB does not show its position while two commits wait.
+std::uint64_t bytes_behind(const Node& master, const Instance& replica) {
+  const auto& end = master.instance()->self_coordinates;
+  const auto& read = replica.primary_channel()->read_coordinates;
+  return end.file == read.file && end.position > read.position ? end.position - read.position : 0;
+}
+
+// The replica has applied all whole transactions, and its relay log has more.
+bool is_inside_transaction(const Instance& replica) {
+  const auto& channel = *replica.primary_channel();
+  const auto state = recovery::observed_state(replica);
+  return channel.uses_gtid() && channel.read_coordinates != channel.exec_coordinates &&
+         state.executed.contains(state.received);
+}
+
+// The most that the event can have which the replica may be receiving.
+std::uint64_t pending_event_size(const Node& master, const Instance& replica) {
+  constexpr std::uint64_t assumed_size = std::uint64_t{64} << 20U;  // MySQL's default of max_allowed_packet
+  const auto behind = bytes_behind(master, replica);
+  return replica.primary_channel()->io_thread != ThreadState::running ? 0
+         : behind == 0 && is_inside_transaction(replica)              ? assumed_size
+                                                                      : behind;
+}
 
 bool can_be_frozen(const Node* replica) {
   const auto& channel = *replica->instance()->primary_channel();
@@ -52,18 +84,55 @@ std::vector<InstanceKey> refused_replicas(const ClusterState& state) {
 
 }  // namespace
 
+// What a replica fetches again after a release is no progress.
+bool StalledMaster::Receiver::follow(const Node& replica, Clock::time_point now) {
+  constexpr std::chrono::milliseconds shortest_sample{500};
+  const auto& server = *replica.instance();
+  const auto& position = server.primary_channel()->read_coordinates;
+  const bool is_first = farthest.empty();  // empty coordinates are unordered
+  const bool has_advanced = farthest < position;
+  if (is_first || has_advanced) {
+    farthest = position;
+    stands_since = now;
+    has_moved = has_advanced;
+  }
+  if (const auto probed = replica.observation->check.last_seen;
+      is_first || (probed != probed_at && now - sampled_at >= shortest_sample)) {
+    has_traffic = is_first || static_cast<double>(server.bytes_received) >=
+                                  static_cast<double>(bytes_received) + transferred_in(now - sampled_at);
+    probed_at = probed;
+    sampled_at = now;
+    bytes_received = server.bytes_received;
+  }
+  return has_advanced;
+}
+
 // A large transaction, or a replica that catches up, keeps the master waiting for a good reason, unless enough other
-// replicas are ahead. What a replica fetches again after a release is no progress.
-bool StalledMaster::note_progress(std::span<const Node* const> replicas, std::uint32_t wait_count) {
+// replicas are ahead. The position stands still inside one event, such as a compressed transaction or a large row, but
+// Bytes_received grows (tried on MariaDB 10.11 and MySQL 8.4). That includes the replica's clients, so it counts only
+// for as long as the event could take.
+bool StalledMaster::note_progress(const ClusterState& state, std::span<const Node* const> replicas,
+                                  std::uint32_t wait_count, Clock::time_point now) {
   const auto position_of = [](const Node* each) { return each->instance()->primary_channel()->read_coordinates; };
+  const auto& master = *state.view.find(state.intent.master);
+  const auto next_probe_within = state.policy.analysis.view.poll_interval + std::chrono::seconds(2);
   bool is_receiving = false;
+  bytes_to_send_.reset();
   for (const auto* replica : replicas) {
-    const auto position = position_of(replica);
-    auto& farthest = received_[replica->key()];
-    const auto ahead =
-        std::ranges::count_if(replicas, [&](const Node* other) { return position < position_of(other); });
-    is_receiving = is_receiving || (farthest < position && ahead < wait_count);
-    farthest = farthest.empty() ? position : std::max(farthest, position);  // empty coordinates are unordered
+    auto& receiver = receivers_[replica->key()];
+    const bool has_advanced = receiver.follow(*replica, now);
+    const auto is_ahead = [&](const Node* other) { return position_of(replica) < position_of(other); };
+    if (std::ranges::count_if(replicas, is_ahead) >= wait_count) {
+      continue;
+    }
+    const auto standstill = now - receiver.stands_since;
+    const auto pending = static_cast<double>(pending_event_size(master, *replica->instance()));
+    const bool is_inside_event = receiver.has_traffic && pending > transferred_in(standstill + next_probe_within);
+    is_receiving = is_receiving || has_advanced || is_inside_event;
+    if (is_inside_event || (receiver.has_moved && standstill <= next_probe_within)) {
+      const auto left = bytes_behind(master, *replica->instance());
+      bytes_to_send_ = std::min(left, bytes_to_send_.value_or(left));
+    }
   }
   return is_receiving;
 }
@@ -73,15 +142,16 @@ void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   const auto& master = *state.view.find(intent.master);
   const bool is_managed =
       intent.durability != Durability::undeclared && intent.recovers_master && !state.readings.may_be_deposed;
-  auto ready = is_managed ? ready_replicas(master, state.view) : std::vector<const Node*>();
-  const bool can_be_replaced = std::erase_if(ready, std::not_fn(can_be_frozen)) == 0;  // that precedes its fence
+  auto ready = ready_replicas(master, state.view);
+  const bool can_be_replaced = std::ranges::all_of(ready, can_be_frozen);  // that precedes its fence
   // A master that may write alone is not replaced by replicas that cannot connect to it.
   const bool needs_connection = releases_ > 1 && intent.write_alone_after.count() > 0;
   std::erase_if(ready, [&](const Node* each) {
     return state.is_silent(*each) || (needs_connection && !each->instance()->primary_channel()->is_replicating());
   });
   const auto needed = std::max(1U, master.instance()->semi_sync.master_wait_for_replica_count);
-  idle_since_ = note_progress(ready, needed) ? now : idle_since_;
+  idle_since_ = note_progress(state, ready, needed, now) ? now : idle_since_;
+  std::erase_if(ready, [&](const Node* each) { return !is_managed || !can_be_frozen(each); });
   const bool is_short = ready.size() < needed;
   idle_since_ = is_short && !state.readings.is_in_flux ? now : idle_since_;
   const auto idle_for = now - idle_since_ - state.policy.analysis.view.poll_interval;
@@ -99,6 +169,7 @@ void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
     idle_since_ += idle_for;
   }
   ready_replicas_ = ready.size();
+  bytes_to_send_ = is_stuck_ ? std::nullopt : bytes_to_send_;
   const bool is_due = !is_short && idle_for.count() > 0 && now >= next_release_;
   due_ = is_due ? std::optional(Release{ready[releases_ % ready.size()]->key(), releases_}) : std::nullopt;
   may_make_room_ = is_managed && !is_cluster_held && !(is_due && are_all_held);

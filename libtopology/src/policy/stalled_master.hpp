@@ -22,13 +22,31 @@ class StalledMaster {
 
   [[nodiscard]] const std::optional<Release>& due_release() const noexcept { return due_; }
   [[nodiscard]] bool is_stuck() const noexcept { return is_stuck_; }
+  // See CommitStall::bytes_to_send.
+  [[nodiscard]] std::optional<std::uint64_t> bytes_to_send() const noexcept { return bytes_to_send_; }
   // Whether its max_connections may be raised.
   [[nodiscard]] bool may_make_room() const noexcept { return may_make_room_; }
 
  private:
-  [[nodiscard]] bool note_progress(std::span<const Node* const> replicas, std::uint32_t wait_count);
+  // What the probes of one replica have shown since the commits began to wait.
+  struct Receiver {
+    BinlogCoordinates farthest{};
+    Clock::time_point stands_since{};  // at that position
+    bool has_moved = false;
+    SystemTime probed_at{};  // the probe that had bytes_received
+    Clock::time_point sampled_at{};
+    std::uint64_t bytes_received = 0;
+    bool has_traffic = true;  // until a second probe shows otherwise
 
-  std::map<InstanceKey, BinlogCoordinates> received_;  // the farthest that each ready replica has been
+    // Whether the position has advanced.
+    [[nodiscard]] bool follow(const Node& replica, Clock::time_point now);
+  };
+
+  [[nodiscard]] bool note_progress(const ClusterState& state, std::span<const Node* const> replicas,
+                                   std::uint32_t wait_count, Clock::time_point now);
+
+  std::map<InstanceKey, Receiver> receivers_;
+  std::optional<std::uint64_t> bytes_to_send_;
   Clock::time_point idle_since_;
   Clock::time_point next_release_;
   Clock::time_point next_retry_;  // of a refused replica

@@ -114,6 +114,22 @@ TEST_CASE("every write outage of a protected cluster is critical and has a remed
   CHECK_THAT(verdict.problems.at(0).remedy.text, Contains(remedy));
 }
 
+TEST_CASE("a master whose replicas are receiving is not replaced, and no failover is advised") {
+  JudgedCluster cluster;
+  auto& stall = cluster.evidence.commit_stalls[key("db1")];
+  stall = {.waits_for_replicas = true, .bytes_to_send = 3'150'000};
+  const auto problem = cluster.verdict().problems.at(0);
+  CHECK_THAT(problem.problem, Contains("takes no writes") && Contains("are receiving") && Contains("3.2 MB"));
+  CHECK(problem.remedy.actions.empty());
+  const auto is_replaced = [&] {
+    const topology::AnalysisPolicy policy{.recovers_stuck_master = [](const topology::Cluster&) { return true; }};
+    return topology::analyze(cluster.fleet.build(), cluster.evidence, policy).at(0).is_actionable;
+  };
+  CHECK_FALSE(is_replaced());
+  stall.bytes_to_send.reset();
+  CHECK(is_replaced());
+}
+
 TEST_CASE("no failover is advised for a master that rejects the login") {
   for (const unsigned number : {1044U, 1045U, 1129U, 1130U, 1698U}) {
     CAPTURE(number);

@@ -177,6 +177,59 @@ TEST_CASE_METHOD(Protected, "A master is not stuck while a replica that it needs
   CHECK(is_stuck_despite("db4"));  // the other two would suffice
 }
 
+TEST_CASE_METHOD(Protected, "Traffic counts as progress inside one event, for as long as that event could take") {
+  policy.durability = [](const Cluster&) { return Durability::wait; };
+  policy.analysis.view.poll_interval = 1s;
+  const auto replicas = {"db2", "db3", "db4"};
+  for (const auto* name : replicas) {
+    auto& channel = fleet[name].channels[0];
+    channel.read_coordinates = channel.exec_coordinates = {"binlog.000002", 1000};
+  }
+  fleet["db1"].self_coordinates = {"binlog.000002", 5'001'000};
+  StalledMaster::Clock::time_point now;
+  StalledMaster master(now);
+  // The second in which a receiver is first due for a release; 0 if none is within ten minutes.
+  const auto released_at = [&](std::uint64_t bytes_a_second) {
+    for (int second = 1; second <= 600; ++second) {
+      for (const auto* name : replicas) {
+        fleet[name].bytes_received += bytes_a_second;
+      }
+      FleetView view{std::make_shared<const Topology>(fleet.look_again().build()),
+                     std::make_shared<const Annotations>(), topology_test::now};
+      master.follow(state_in(view), now += 1s);
+      if (master.due_release()) {
+        CHECK_FALSE(master.bytes_to_send());
+        return second;
+      }
+    }
+    return 0;
+  };
+  SECTION("a large event") {
+    fleet["db1"].self_coordinates.position = 50'001'000;
+    CHECK(released_at(100'000) == 0);
+    CHECK(master.bytes_to_send() == 50'000'000U);
+  }
+  SECTION("only the traffic of probes") {
+    CHECK(released_at(2000) == 3);
+  }
+  SECTION("clients of a receiver that gets nothing") {
+    CHECK(released_at(100'000) == 312);
+  }
+  SECTION("clients of a replica that has received all") {
+    fleet["db1"].self_coordinates.position = 1000;
+    CHECK(released_at(100'000) == 2);
+  }
+  SECTION("a master that does not show its position") {
+    fleet["db1"].self_coordinates.position = 900;
+    for (const auto* name : replicas) {
+      fleet[name].channels[0].auto_position = true;
+      fleet[name].channels[0].exec_coordinates.position = 900;
+    }
+    CHECK(released_at(100'000) == 0);
+    CHECK(master.bytes_to_send() == 0U);
+  }
+}
+
 TEST_CASE_METHOD(Protected, "A master that has lowered its wait count gets the replicas that wait to reconnect") {
   record.durability = Durability::wait;
   for (const auto* name : {"db3", "db4"}) {
