@@ -247,3 +247,33 @@ TEST_CASE("The first labels of a host count more than a part of another one, and
   CHECK(name("old") == "old-db1.example:3306");
   CHECK(name("10.0.0.1") == "no cluster is called, or has an instance called, '10.0.0.1'");
 }
+
+TEST_CASE("A successor's stopped channel from its old master is no edge") {
+  using topology_test::key;
+  topology_test::Fleet fleet;
+  fleet.add("db1").add("db2", "db1").add("db3", "db2");
+  fleet["db1"].read_only = true;
+  fleet["db2"].read_only = false;
+  fleet["db2"].channels[0].io_thread = topology::ThreadState::stopped;
+  topology::TopologyInputs inputs;
+  const auto master_of_db3 = [&] {
+    inputs.observations = fleet.observations();
+    const auto built = topology::Topology::build(inputs);
+    inputs.remember(built);
+    return topology_test::cluster(built, "db3").name;
+  };
+  CHECK(master_of_db3() == "db1:3306");
+  inputs.former_sources[key("db2")] = key("db1");
+  CHECK(master_of_db3() == "db2:3306");
+  topology_test::Fleet::replicate(fleet["db1"], "db2");
+  CHECK(master_of_db3() == "db2:3306");
+  fleet["db1"].channels.clear();
+  SECTION("until its receiver is started") {
+    fleet["db2"].channels[0].io_thread = topology::ThreadState::running;
+  }
+  SECTION("until it is read-only") {
+    fleet["db2"].read_only = true;
+  }
+  CHECK(master_of_db3() == "db1:3306");
+  CHECK(inputs.former_sources.empty());
+}

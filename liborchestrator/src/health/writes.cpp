@@ -94,7 +94,7 @@ class WriteAssessment {
           make_remedy("check its disk and its semi-sync replicas, or run: ", stuck_master_action(finding->facts)));
     } else if (!answers(master_)) {
       judge_unreadable_master();
-    } else if (const auto* lost = find(Point::Kind::lost_history)) {
+    } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {
       add_outage("read-only-master", "its master is read-only, and " + lost->problem, remedy_of(*lost));
     } else if (master_.instance()->read_only) {
       add_outage("read-only-master", "its master is read-only", read_only_remedy());

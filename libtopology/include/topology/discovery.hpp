@@ -190,6 +190,8 @@ class Discovery {
   void grant_claimed_alias(const Cluster& cluster);
   // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
+  // The successor still has its stopped channel from the old master. See TopologyInputs::former_sources.
+  void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   // A recovery has replaced `deposed`. If it is unreachable, it no longer counts as promoted in the place of `master`.
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
 

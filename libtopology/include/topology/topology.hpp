@@ -49,6 +49,7 @@ struct Node {
   // Multi-source replicas that have this as one of extra_masters, by key.
   std::vector<NodeIndex> extra_replicas{};
   GtidSuspicion gtid_suspicion{};
+  std::optional<NodeIndex> former_source{};  // in place of `master`; see TopologyInputs::former_sources
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return observation->key; }
   // Null until the instance was measured once.
@@ -119,6 +120,9 @@ struct TopologyInputs {
   std::unordered_map<ClusterId, DetectedAlias> detected_aliases{};
   // Servers that a recovery has promoted. Each gets the id once it is seen writable, even if the old master is too.
   std::unordered_map<ClusterId, InstanceKey> successors{};
+  // The old master of each successor that still has its channel. That channel is no edge while the successor is
+  // writable and its receiver is stopped. remember() drops an entry when that ends.
+  std::unordered_map<InstanceKey, InstanceKey> former_sources{};
 
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.

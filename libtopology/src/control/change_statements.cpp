@@ -98,8 +98,9 @@ Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {
     co_return rows.error();
   }
   auto sessions = session_ids(*rows);
-  if (!state->version.is_mariadb() && !state->channels.front().retrieved_gtid_set.empty()) {
-    // A client of a writable co-master owns a GTID, too, while it commits.
+  if (!state->version.is_mariadb() && !state->channels.front().retrieved_gtid_set.empty() &&
+      !state->gtid_owners.empty()) {
+    // A client of a writable co-master owns a GTID, too, while it commits. Without an owner the coordinator waits.
     std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
   }
   co_return kill_statements(sessions);

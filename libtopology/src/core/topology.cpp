@@ -103,6 +103,10 @@ void TopologyInputs::remember(const Topology& topology) {
       aliases.erase(cluster.id);
     }
   }
+  std::erase_if(former_sources, [&](const auto& each) {
+    const auto index = topology.find(each.first);
+    return !index || !topology.node(*index).former_source;
+  });
   std::erase_if(successors, [&](const auto& promoted) {
     const auto now = masters.find(promoted.first);
     const auto before = earlier_masters.find(promoted.first);
@@ -138,7 +142,7 @@ Topology Topology::build(const TopologyInputs& inputs) {
   for (NodeIndex index = 0; index < topology.nodes_.size(); ++index) {
     topology.by_key_.try_emplace(plain_name(topology.nodes_[index].key()), index);
   }
-  link_nodes(topology.nodes_, topology.by_key_);
+  link_nodes(topology.nodes_, topology.by_key_, inputs);
   topology.clusters_ = form_clusters(topology.nodes_, inputs);
   identify_clusters(topology.clusters_, topology.nodes_, inputs);
   name_clusters(topology.clusters_, topology.nodes_, inputs);

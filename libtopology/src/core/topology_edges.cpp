@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "topology/instance_name.hpp"
 #include "topology/problems.hpp"
@@ -16,7 +17,14 @@ std::optional<NodeIndex> find_source(const InstanceKey& source, NodeIndex self, 
   return found == self ? std::nullopt : found;
 }
 
-void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key) {
+bool is_former_source(const Node& node, const NodeByKey& by_key, const TopologyInputs& inputs) {
+  const auto former = inputs.former_sources.find(node.key());
+  const auto& channel = *node.instance()->primary_channel();
+  return former != inputs.former_sources.end() && !node.instance()->read_only && !is_started(channel.io_thread) &&
+         find_node(by_key, channel.source) == find_node(by_key, former->second);
+}
+
+void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key, const TopologyInputs& inputs) {
   const auto* instance = node.instance();
   if (instance == nullptr) {
     return;
@@ -38,6 +46,9 @@ void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key) {
     if (is_new) {
       node.extra_masters.push_back(*source);
     }
+  }
+  if (node.master && is_former_source(node, by_key, inputs)) {
+    node.former_source = std::exchange(node.master, std::nullopt);
   }
 }
 
@@ -67,9 +78,9 @@ std::optional<NodeIndex> find_node(const NodeByKey& by_key, const InstanceKey& k
   return found == by_key.end() ? std::nullopt : std::optional(found->second);
 }
 
-void link_nodes(std::vector<Node>& nodes, const NodeByKey& by_key) {
+void link_nodes(std::vector<Node>& nodes, const NodeByKey& by_key, const TopologyInputs& inputs) {
   for (NodeIndex index = 0; index < nodes.size(); ++index) {
-    find_upstreams(nodes[index], index, by_key);
+    find_upstreams(nodes[index], index, by_key, inputs);
   }
   for (NodeIndex index = 0; index < nodes.size(); ++index) {
     auto& node = nodes[index];

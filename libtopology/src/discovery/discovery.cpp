@@ -98,6 +98,10 @@ void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& succ
   fleet_->note_successor(cluster, successor);
 }
 
+void Discovery::note_former_source(const InstanceKey& successor, const InstanceKey& old_master) {
+  fleet_->note_former_source(successor, old_master);
+}
+
 void Discovery::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
   fleet_->note_deposed(deposed, master);
 }

@@ -72,6 +72,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
+  void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
   void stretch_polls(double factor) { poll_stretch_ = std::max(1.0, factor); }
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);

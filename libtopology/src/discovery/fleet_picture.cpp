@@ -87,6 +87,10 @@ void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successo
   picture_is_old_ = true;
 }
 
+void Fleet::note_former_source(const InstanceKey& successor, const InstanceKey& old_master) {
+  picture_is_old_ = inputs_.former_sources.emplace(successor, old_master).second || picture_is_old_;
+}
+
 void Fleet::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
   const auto entry = find(deposed);
   if (!entry || entry->observation->check.last_check_valid || resolved(entry->observation->left_master) != master) {

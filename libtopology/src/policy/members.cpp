@@ -149,6 +149,12 @@ class MemberAssessment {
     if (has(Problem::not_recently_checked)) {
       return {State::unknown, text};
     }
+    if (node.former_source) {
+      return {State::stopped,
+              format("still has a channel from its old master {}", topology_.node(*node.former_source).key()),
+              make_remedy("an applier needs up to a minute to stop; if the channel stays, use ",
+                          mention({"reset-replica", node.key()}))};
+    }
     if (const auto errant = errant_.find(node.key());
         errant != errant_.end() && !are_acknowledged(errant->second, note)) {
       return {State::diverged,

@@ -41,6 +41,10 @@ bool has_given_up(const ReplicationChannel& channel) {
          std::ranges::count(incurable, channel.last_io_errno) == 0;
 }
 
+std::optional<NodeIndex> source_of(const Node& successor) {
+  return successor.master ? successor.master : successor.former_source;
+}
+
 Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, const FleetView& view) {
   const auto& key = successor.key();
   const auto& seen = *successor.instance()->primary_channel();
@@ -51,7 +55,7 @@ Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, 
                : Changes();
   };
   auto problem = format("the promotion of {} is unfinished: it still has {} as its source", key,
-                        view.topology->node(*successor.master).key());
+                        view.topology->node(*source_of(successor)).key());
   return {.point = point_with_command(ReadinessPoint::Kind::lost_history, key, std::move(problem)),
           .activity = Activity::completion,
           .changes = forget_source,
@@ -345,8 +349,8 @@ std::vector<Repair> finish_promotion(const ClusterState& state) {
   }
   const auto& node = *writer;
   // A write term names its writer, wherever the channel has put that in the topology.
-  if (record.has_term() && record.has_former_source && node.observation->check.last_check_valid && node.master &&
-      std::ranges::binary_search(record.members, view.topology->node(*node.master).key())) {
+  if (record.has_term() && record.has_former_source && node.observation->check.last_check_valid && source_of(node) &&
+      std::ranges::binary_search(record.members, view.topology->node(*source_of(node)).key())) {
     return {unfinished_promotion(node, record, view)};
   }
   const auto& root = view.topology->node(state.cluster.root);

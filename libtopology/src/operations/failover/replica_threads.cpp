@@ -11,6 +11,20 @@
 
 namespace topology::recovery {
 
+namespace {
+
+// The relay log ends with the GTID event of a transaction, as while a compressed one arrives. No worker owns that GTID,
+// but STOP REPLICA waits for the rest (tried on MySQL 8.4.2). A whole transaction needs more bytes.
+bool has_only_gtid_event(const ReplicationChannel& channel) {
+  constexpr std::uint64_t longest_gtid_event = 128;
+  const auto& read = channel.read_coordinates;
+  const auto& applied = channel.exec_coordinates;
+  return channel.auto_position && read.file == applied.file && read.position > applied.position &&
+         read.position - applied.position <= longest_gtid_event;
+}
+
+}  // namespace
+
 bool ReplicaSession::is_left_acknowledging() const {
   return is_usable() && !frozen_ && is_receiving() && is_from(*channel(), lost_) &&
          (contender_.state.semi_sync.replica_enabled || contender_.state.semi_sync.replica_status);
@@ -158,21 +172,25 @@ boost::asio::awaitable<bool> ReplicaSession::has_partial_transaction() {
   const bool is_mariadb = contender_.state.version.is_mariadb();
   const auto limit = is_mariadb ? std::chrono::milliseconds(0) : hand_over;
   const bool has_ended = co_await await_channel(is_at_end, limit);
-  co_return !has_ended && is_usable() && is_applying() && (is_mariadb || !contender_.state.gtid_owners.empty());
+  co_return !has_ended && is_usable() && is_applying() &&
+      (is_mariadb || !contender_.state.gtid_owners.empty() || has_only_gtid_event(*channel()));
 }
 
 // STOP REPLICA waits a minute for the rest of the transaction when the applier is parallel (MySQL bug 96400) or has
 // changed a non-transactional table. Killing the applier takes SYSTEM_USER on MySQL 8. Without it, any new connection
 // of the receiver does: the source's first event makes the applier roll back (tried on 8.0.33 and 8.4.2).
 ReplicaSession::Done ReplicaSession::roll_back_partial_transaction(InstanceKey helper) {
+  const bool has_owner = !contender_.state.gtid_owners.empty();
   auto killing = change(mysql::KillApplier());
   auto done = co_await std::move(killing);
   const auto* now = channel();
   // On MariaDB a stop that overtakes the kill would begin the wait.
-  const Condition is_rolled_back = [this](const ReplicationChannel& each) {
+  const Condition is_rolled_back = [this, has_owner](const ReplicationChannel& each) {
     const auto& state = contender_.state;
-    return state.version.is_mariadb() || partial_end_ ? each.sql_thread != ThreadState::running
-                                                      : state.gtid_owners.empty();
+    const bool has_ended = each.sql_thread != ThreadState::running;
+    return state.version.is_mariadb() || partial_end_ ? has_ended
+           : has_owner                                ? state.gtid_owners.empty()
+                                                      : has_ended || each.read_coordinates == each.exec_coordinates;
   };
   if (done) {
     const bool has_ended = co_await await_channel(is_rolled_back, options_.statement_timeout);

@@ -116,6 +116,44 @@ TEST_CASE("A half-received transaction is rolled back, and does not hold up the 
   CHECK(reaches_rows(servers[2], 1));
 }
 
+TEST_CASE("A successor that has only the start of a compressed transaction does not keep its old master") {
+  if (!is_mysql_since({8, 0, 20})) {
+    return;
+  }
+  const auto [size, may_kill] = GENERATE(std::pair(2U, false), std::pair(2U, true), std::pair(3U, false));
+  CAPTURE(size, may_kill);
+  Cluster cluster(sandbox::star(size));
+  auto& servers = cluster.servers;
+  if (may_kill) {
+    servers.master().execute("GRANT SYSTEM_USER ON *.* TO " + sandbox::recovery_account().name);
+  }
+  auto failure = cluster.recovery.failure(servers);
+  std::vector<sandbox::Server*> replicas{&servers[1], &servers[size - 1]};
+  replicas.resize(size - 1);
+  send_half_a_transaction(servers.master(), replicas, [&] { servers.master().kill(); }, Compression::on);
+  Controlled first(servers[1]);
+  REQUIRE(support::wait_until(
+      [&] {
+        const auto channel = first.state().channels.at(0);
+        const auto unapplied = channel.read_coordinates.position - channel.exec_coordinates.position;
+        return channel.io_thread != topology::ThreadState::running && unapplied > 0 && unapplied < 100;
+      },
+      20s));
+
+  const auto report = cluster.recover(std::move(failure));
+  INFO(timeline(report));
+  REQUIRE(report.successor == key_of(servers[1]));
+  const auto channels = first.state().channels;
+  if (size == 2 && !may_kill) {
+    CHECK(channels.at(0).source.is_detached());
+  } else {
+    CHECK(channels.empty());
+    CHECK(report.errors.empty());
+  }
+  insert_rows(servers[1], 1);
+  CHECK(reaches_rows(servers[size - 1], 1));
+}
+
 TEST_CASE("Without GTIDs a half-received transaction is told from a slow applier, and is rolled back") {
   Cluster cluster(star_without_gtids(3));
   auto& servers = cluster.servers;
