@@ -102,6 +102,14 @@ std::vector<std::string> missing_rewind_privileges(const ResultSet& grants, cons
   return missing;
 }
 
+// super_read_only refuses even GRANT and INSTALL PLUGIN, with error 1290 (tried on MySQL 8.4).
+std::string operators_statements(const ServerState& server, const std::string& statements) {
+  const auto unlogged = server.read_only ? "SET sql_log_bin = 0; " + statements : statements;
+  return server.super_read_only
+             ? format("SET GLOBAL super_read_only = OFF; {}; SET GLOBAL super_read_only = ON", unlogged)
+             : unlogged;
+}
+
 std::string rewind_settings_query(const ServerVersion& version) {
   return format(
       "SELECT CURRENT_USER() AS account, @@GLOBAL.binlog_row_image = 'FULL' AS has_full_images, "

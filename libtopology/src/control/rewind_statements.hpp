@@ -3,6 +3,7 @@
 
 #include "binlog/rows.hpp"
 #include "control/control_statements.hpp"
+#include "topology/server_state.hpp"
 
 namespace topology::mysql {
 
@@ -31,5 +32,8 @@ namespace topology::mysql {
 [[nodiscard]] std::string foreign_key_actions_query();
 // For a row of that query, the `place` of each referenced column in the parent, from 0; NULL if it is not found.
 [[nodiscard]] std::string referenced_columns_query(const Row& foreign_key);
+
+// What an operator must run for these statements to work on the server as it is, and to cause no errant transaction.
+[[nodiscard]] std::string operators_statements(const ServerState& server, const std::string& statements);
 
 }  // namespace topology::mysql

@@ -1,6 +1,7 @@
 // Rebuilding a diverged server: by CLONE on MySQL, and by a hook on MariaDB.
 #include <fstream>
 #include <future>
+#include <sstream>
 
 #include "catch.hpp"
 #include "failover/recorded_recoveries.hpp"
@@ -80,6 +81,35 @@ TEST_CASE("a diverged MySQL master is cloned only after its transactions have be
   REQUIRE(run.exit_status == 0);
   check_rebuilt(shop);
   CHECK_THAT(shop.server().log(), Contains("destroyed: " + uuid) && !Contains(sandbox::recovery_account().password));
+}
+
+TEST_CASE("status names the rewind before the copy, and its statements work on the fenced server") {
+  SupervisedCluster shop({.flavour = sandbox::Flavour::mysql,
+                          .servers = 2,
+                          .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}});
+  diverge(shop);
+  std::string status;
+  const auto advises = [&](const std::string& text) {
+    return support::wait_until([&] { return e2e::contains(status = shop.server().client({"status"}).output, text); },
+                               30s, 200ms);
+  };
+  // Each list of statements is in double quotes.
+  const auto follow_advice = [&](const std::string& lack) {
+    auto session = shop[0].connect(sandbox::root_account());
+    const auto begin = status.find('"', status.find(lack)) + 1;
+    std::istringstream statements(status.substr(begin, status.find('"', begin) - begin));
+    for (std::string each; std::getline(statements, each, ';');) session.execute(each);
+  };
+  REQUIRE(advises("the clone plugin is not loaded"));
+  INFO(status);
+  REQUIRE(status.find("cannot be rewound") < status.find("the clone plugin is not loaded"));
+  const auto before = shop[0].query("SELECT @@gtid_executed").scalar();
+  follow_advice("the clone plugin is not loaded");
+  follow_advice("cannot be rewound");
+  CHECK(shop[0].query("SELECT @@gtid_executed").scalar() == before);
+  CHECK(shop[0].query("SELECT @@super_read_only").scalar() == "1");
+  CHECK_THAT(shop.order("rebuild", {0}, "?accept-data-loss=true"), Contains("was rewound"));
+  check_rebuilt(shop);
 }
 
 TEST_CASE("a rebuild lists and saves an errant transaction that the master has overtaken") {

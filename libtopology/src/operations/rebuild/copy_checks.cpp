@@ -13,8 +13,18 @@ namespace topology::operations {
 
 namespace {
 
-// Returns the account's grants.
-boost::asio::awaitable<Result<mysql::ResultSet>> check_clone_plugin(Server& server, std::string_view privilege) {
+boost::asio::awaitable<Result<std::string>> grant_to_own_account(Server& server, std::string_view privilege) {
+  const std::string question = "SELECT CURRENT_USER()";
+  const auto account = co_await select_rows(server, question);
+  if (!account) {
+    co_return account.error();
+  }
+  co_return mysql::grant_text(privilege, account->row(0).text(std::size_t{0}));
+}
+
+// Adds what the server lacks for CLONE to `lacks`, and returns the account's grants.
+boost::asio::awaitable<Result<mysql::ResultSet>> check_clone_plugin(Server& server, std::string_view privilege,
+                                                                    std::vector<std::string>& lacks) {
   if (server.state.version.is_mariadb() || server.state.version.number < VersionNumber{8, 0, 17}) {
     co_return refusal(
         "{} has no CLONE statement; set RebuildProcesses to a command that restores a backup, such as "
@@ -22,20 +32,32 @@ boost::asio::awaitable<Result<mysql::ResultSet>> check_clone_plugin(Server& serv
         server.key());
   }
   const auto plugin = co_await server.ask(&mysql::ServerControl::read_variable, "clone_max_concurrency");
-  if (!plugin && is_from_server(plugin.error())) {
-    co_return refusal(
-        "the clone plugin is not loaded on {}; run INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or set "
-        "RebuildProcesses",
-        server.key());
+  if (!plugin && !is_from_server(plugin.error())) {
+    co_return plugin.error();
   }
   const auto question = mysql::grants_query();
   const auto grants = co_await select_rows(server, question);
-  if (!plugin || !grants) {
-    co_return plugin ? grants.error() : plugin.error();
+  if (!grants) {
+    co_return grants;
+  }
+  std::vector<std::string> missing;
+  std::vector<std::string> statements;
+  if (!plugin) {
+    missing.emplace_back("the clone plugin is not loaded");
+    statements.emplace_back("INSTALL PLUGIN clone SONAME 'mysql_clone.so'");
   }
   if (!grants->empty() && !mysql::has_privilege(*grants, privilege) &&
       !mysql::has_privilege(*grants, "ALL PRIVILEGES")) {
-    co_return refusal("the topology account lacks {} on {}", privilege, server.key());
+    const auto grant = co_await grant_to_own_account(server, privilege);
+    if (!grant) {
+      co_return grant.error();
+    }
+    missing.push_back(format("the topology account lacks {}", privilege));
+    statements.push_back(*grant);
+  }
+  if (!missing.empty()) {
+    lacks.push_back(format("{} on {}; run \"{}\" there", join(missing, " and "), server.key(),
+                           mysql::operators_statements(server.state, join(statements, "; "))));
   }
   co_return grants;
 }
@@ -57,14 +79,13 @@ Done check_table_list(Server& donor, const mysql::ResultSet& grants) {
   if (grants.empty() || mysql::sees_all_tables(grants)) {  // only a model has no rows
     co_return Result<void>();
   }
-  const std::string question = "SELECT CURRENT_USER()";
-  const auto account = co_await select_rows(donor, question);
-  if (!account) {
-    co_return account.error();
+  const auto grant = co_await grant_to_own_account(donor, mysql::table_list_privilege);
+  if (!grant) {
+    co_return grant.error();
   }
   co_return refusal(
       "CLONE copies only InnoDB tables, and the topology account cannot list the tables of {}; run on the master: {}",
-      donor.key(), mysql::grant_text(mysql::table_list_privilege, account->row(0).text(std::size_t{0})));
+      donor.key(), *grant);
 }
 
 Done check_undo_files(Server& donor) {
@@ -139,12 +160,16 @@ Done check_storage_engines(Server& server) {
 }
 
 Done check_clone(Server& server, Server& donor) {
-  auto grants = co_await check_clone_plugin(server, "CLONE_ADMIN");
+  std::vector<std::string> lacks;
+  auto grants = co_await check_clone_plugin(server, "CLONE_ADMIN", lacks);
   if (grants) {
-    grants = co_await check_clone_plugin(donor, "BACKUP_ADMIN");
+    grants = co_await check_clone_plugin(donor, "BACKUP_ADMIN", lacks);
   }
   if (!grants) {
     co_return grants.error();
+  }
+  if (!lacks.empty()) {
+    co_return refusal("{}; or set RebuildProcesses", join(lacks, "; "));
   }
   auto done = co_await check_clone_settings(server, donor);
   if (done) {

@@ -177,12 +177,20 @@ class Rebuild {
     return explained(error, "{} cannot be rewound", server_.key());
   }
 
-  Done fall_back(const Error& reason) {
-    if (!recovery::find_extra_transactions(server_.state, master_.state).empty()) {
-      operation_.report.warnings.push_back(text_of(reason));
-      operation_.step(recovery::Step::apply, Clock::now(), server_.key(), text_of(reason));
+  // If the copy is refused too, the reason of the cheaper method comes first.
+  Done fall_back(Error reason) {
+    const bool is_diverged = !recovery::find_extra_transactions(server_.state, master_.state).empty();
+    const auto obstacle = text_of(reason);
+    if (is_diverged) {
+      operation_.report.warnings.push_back(obstacle);
+      operation_.step(recovery::Step::apply, Clock::now(), server_.key(), obstacle);
     }
-    return by_copy();
+    const auto done = co_await by_copy();
+    if (done || !is_diverged || attachment_ || is_refused_as(done, Refusal::data_loss)) {
+      co_return done;
+    }
+    std::erase(operation_.report.warnings, obstacle);
+    co_return explained(done.error(), "{}. It cannot be copied either", obstacle);
   }
 
   // ---- Copy --------------------------------------------------------------------------------------------------------

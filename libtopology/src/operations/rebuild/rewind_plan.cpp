@@ -21,6 +21,7 @@ struct RewindSettings {
   bool is_durable = false;
   std::size_t max_packet = 0;
   MariadbGtidPosition slave_position{};
+  std::string missing_grant{};
 };
 
 Result<void> check_divergence(Operation& operation, const Server& server, const Server& master) {
@@ -56,19 +57,20 @@ boost::asio::awaitable<Result<RewindSettings>> check_rewind_settings(Server& ser
   if (!grants || !position) {
     co_return grants ? position.error() : grants.error();
   }
-  if (const auto missing = mysql::missing_rewind_privileges(*grants, version); !missing.empty()) {
-    co_return refusal("the topology account lacks privileges; needed: {}",
-                      mysql::grant_text(join(missing, ", "), row.text("account")));
-  }
   if (!row.flag("has_full_images")) {
     co_return refusal("binlog_row_image is not FULL");
+  }
+  RewindSettings found{row.flag("is_durable"), row.number<std::size_t>("max_packet").value_or(0), *position};
+  if (const auto missing = mysql::missing_rewind_privileges(*grants, version); !missing.empty()) {
+    found.missing_grant = mysql::grant_text(join(missing, ", "), row.text("account"));
+    co_return found;
   }
   question = mysql::prepared_transactions_query();
   const auto prepared = co_await select_rows(server, question);
   if (!prepared || !prepared->empty()) {
     co_return prepared ? refusal("it has a prepared XA transaction") : prepared.error();
   }
-  co_return RewindSettings{row.flag("is_durable"), row.number<std::size_t>("max_packet").value_or(0), *position};
+  co_return found;
 }
 
 boost::asio::awaitable<Result<std::string>> read_data_id(const Operation& operation, Server& server) {
@@ -140,22 +142,19 @@ Result<void> check_tail(const RewindPlan& plan, const RewindSettings& settings) 
 }
 
 boost::asio::awaitable<Result<RewindPlan>> plan_undo(const Operation& operation, Server& server, const Server& master,
+                                                     const RewindSettings& settings,
                                                      binlog::TailReader::Content content) {
   constexpr std::size_t other_statements_bytes = 1024;  // also the least max_allowed_packet
-  const auto settings = co_await check_rewind_settings(server);
-  if (!settings) {
-    co_return settings.error();
-  }
   RewindPlan plan;
   plan.shared = {shared_transactions(server.state, master.state), master.state.binlog_state};
-  plan.packet_room = std::max(settings->max_packet, other_statements_bytes) - other_statements_bytes;
-  const auto file = co_await find_tail_log(server, plan.shared.transactions, *settings);
+  plan.packet_room = std::max(settings.max_packet, other_statements_bytes) - other_statements_bytes;
+  const auto file = co_await find_tail_log(server, plan.shared.transactions, settings);
   if (!file) {
     co_return file.error();
   }
   plan.first_log = *file;
   auto tail = co_await read_tail(operation, server, plan, content);
-  const auto position = tail ? slave_position_before(*tail, settings->slave_position) : tail.error();
+  const auto position = tail ? slave_position_before(*tail, settings.slave_position) : tail.error();
   if (!position) {
     co_return position.error();
   }
@@ -165,7 +164,7 @@ boost::asio::awaitable<Result<RewindPlan>> plan_undo(const Operation& operation,
   plan.progress.target =
       server.state.version.is_mariadb() ? TransactionSet(plan.tail.state_before) : plan.shared.transactions;
   plan.progress.slave_position = *position;
-  const auto checked = check_tail(plan, *settings);
+  const auto checked = check_tail(plan, settings);
   co_return checked ? Result<RewindPlan>(std::move(plan)) : checked.error();
 }
 
@@ -199,7 +198,16 @@ boost::asio::awaitable<Result<RewindPlan>> plan_next_step(Operation& operation, 
     co_return diverged.error();
   }
   const auto content = earlier ? Content::with_undo : Content::extra_transactions;
-  auto plan = co_await plan_undo(operation, server, master, content);
+  const auto settings = co_await check_rewind_settings(server);
+  if (!settings) {
+    co_return settings.error();
+  }
+  auto plan = co_await plan_undo(operation, server, master, *settings, content);
+  // The grant is not advised if the binary logs already show that it would not help.
+  if (!settings->missing_grant.empty() && (plan || plan.error().code != Errc::unsupported)) {
+    co_return refusal("the topology account lacks privileges; run \"{}\" there",
+                      mysql::operators_statements(server.state, settings->missing_grant));
+  }
   if (!plan) {
     co_return plan;
   }
