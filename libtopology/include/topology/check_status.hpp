@@ -28,6 +28,8 @@ struct CheckStatus {
   // The number that came with the latest attempt's error, the server's (1040, 1045 …) or the client library's (2002 …);
   // 0: none is known, or the attempt succeeded. Only a living server sends numbers of its own.
   unsigned error_number = 0;
+  // How far the time of day has been stepped since last_checked, as the steady clock shows. It is no part of an age.
+  SystemTime::duration clock_step{0};
 
   [[nodiscard]] bool is_seen_since(SystemTime when) const noexcept { return last_check_valid && last_seen > when; }
 

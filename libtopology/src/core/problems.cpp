@@ -58,11 +58,11 @@ std::optional<Problem> health_problem(const Node& node, const Freshness& fresh, 
 }  // namespace
 
 Freshness freshness(const CheckStatus& check, SystemTime now, const ViewPolicy& policy) noexcept {
-  const auto since_checked = age(check.last_checked, now);
+  const auto since_checked = age(check.last_checked, now - check.clock_step);
   return {.last_check_valid = check.last_check_valid,
           .recently_checked = since_checked && *since_checked <= 5 * policy.poll_interval,
           .up_to_date = since_checked && *since_checked <= policy.poll_interval,
-          .since_last_seen = age(check.last_seen, now)};
+          .since_last_seen = age(check.last_seen, now - check.clock_step)};
 }
 
 bool has_replication_threads(const Instance& instance) noexcept {

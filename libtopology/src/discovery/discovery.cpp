@@ -129,6 +129,7 @@ std::chrono::steady_clock::duration Discovery::probe_duration(const InstanceKey&
 }
 
 std::shared_ptr<const Observation> Discovery::observation(const InstanceKey& key) const {
+  fleet_->follow_clock();
   const auto entry = fleet_->find(fleet_->resolved(key));
   return entry ? entry->observation : nullptr;
 }

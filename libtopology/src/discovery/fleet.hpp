@@ -81,6 +81,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   // Includes the results that the schedule would still delay.
   std::shared_ptr<const Topology> current_topology();
   FleetEntryPtr find(const InstanceKey& key) const;
+  // Updates CheckStatus::clock_step of all observations.
+  void follow_clock();
 
   std::vector<ProbeSample> samples(std::chrono::seconds last) const;
   std::size_t active() const noexcept { return places_.taken() + dead_places_.taken(); }
@@ -168,6 +170,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   boost::asio::steady_timer sweep_timer_;
   bool stopped_ = false;
   double poll_stretch_ = 1;
+  std::optional<SystemTime::duration> clock_offset_;  // of the time of day from the steady clock
 
   std::unordered_map<InstanceKey, FleetEntryPtr> entries_;
   InstanceNames names_;

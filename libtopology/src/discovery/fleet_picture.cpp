@@ -119,7 +119,24 @@ void Fleet::amend(const InstanceKey& key, const std::function<void(Instance&)>& 
   events_.on_observed(*now, entry->announced ? before.get() : nullptr);
 }
 
+void Fleet::follow_clock() {
+  constexpr std::chrono::milliseconds least_step{250};  // the two clocks are not read at the same instant
+  const auto offset = std::chrono::duration_cast<SystemTime::duration>(system_clock::now().time_since_epoch() -
+                                                                       steady_clock::now().time_since_epoch());
+  const auto step = offset - std::exchange(clock_offset_, offset).value_or(offset);
+  if (std::chrono::abs(step) < least_step) {
+    return;
+  }
+  for (const auto& [key, entry] : entries_) {
+    auto stepped = std::make_shared<Observation>(*entry->observation);
+    stepped->check.clock_step += step;
+    entry->observation = std::move(stepped);
+  }
+  picture_is_old_ = true;
+}
+
 std::shared_ptr<const Topology> Fleet::topology() {
+  follow_clock();
   const auto began = steady_clock::now();
   if (picture_is_old_ || began >= schedule_.due()) {
     follow_renamed_masters();

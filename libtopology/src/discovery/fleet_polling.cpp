@@ -177,10 +177,12 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
       co_return;
     }
   }
+  follow_clock();
   const auto before = entry->observation;
   auto now = std::make_shared<Observation>(*before);
   now->check.last_attempted = started;
   now->check.last_checked = system_clock::now();
+  now->check.clock_step = {};
   now->check.latency = outcome.latency;
   now->check.partial_success = outcome.reached;
   now->check.last_check_valid = instance != nullptr;

@@ -12,6 +12,8 @@ orchestrator_add_test(discovery_hidden_master_test LABELS integration SOURCES hi
 target_include_directories(discovery_identity_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
 orchestrator_add_test(discovery_settled_test LABELS integration SOURCES settled_test.cpp
   DEPENDS topology::discovery sandbox)
+orchestrator_add_test(discovery_clock_step_test LABELS integration SOURCES clock_step_test.cpp OWN_PROGRAM
+  DEPENDS topology::discovery sandbox ${CMAKE_DL_LIBS})
 orchestrator_add_test(master_event_test LABELS integration SOURCES master_event_test.cpp
   DEPENDS topology::discovery sandbox TIMEOUT 120)
 if(TARGET example_discover_topology)
