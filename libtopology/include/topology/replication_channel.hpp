@@ -68,6 +68,7 @@ struct ReplicationChannel {
   std::vector<std::uint32_t> ignored_server_ids{};  // IGNORE_SERVER_IDS
   std::vector<std::uint32_t> do_domain_ids{};       // MariaDB: DO_DOMAIN_IDS
   std::vector<std::uint32_t> ignored_domain_ids{};  // MariaDB: IGNORE_DOMAIN_IDS
+  bool has_stopped_at_until = false;                // the applier is stopped, and was last started with UNTIL
 
   [[nodiscard]] bool uses_mariadb_gtid() const noexcept {
     return !mariadb_using_gtid.empty() && mariadb_using_gtid != "No";

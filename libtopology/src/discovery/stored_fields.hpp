@@ -64,7 +64,7 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   auto& [name, source, source_uuid, source_server_id, user, io_thread, sql_thread, read_coordinates, exec_coordinates,
          relay_coordinates, last_io_errno, last_io_error, last_sql_errno, last_sql_error, behind_source, sql_delay,
          auto_position, mariadb_using_gtid, retrieved_gtid_set, has_filters, tls, filters, has_until_condition,
-         ignored_server_ids, do_domain_ids, ignored_domain_ids] = value;
+         ignored_server_ids, do_domain_ids, ignored_domain_ids, has_stopped_at_until] = value;
   visit("name", name);
   visit("source", source);
   visit("source_uuid", source_uuid);
@@ -91,6 +91,7 @@ void each_field(Is<ReplicationChannel> auto& value, auto&& visit) {
   visit("ignored_server_ids", ignored_server_ids);
   visit("do_domain_ids", do_domain_ids);
   visit("ignored_domain_ids", ignored_domain_ids);
+  visit("has_stopped_at_until", has_stopped_at_until);
 }
 
 void each_field(Is<SemiSync> auto& value, auto&& visit) {

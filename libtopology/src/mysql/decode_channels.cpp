@@ -113,6 +113,7 @@ ReplicationTls decode_tls(const ChannelRow& row) {
 ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
   auto filters = decode_filters(raw);
   const auto applier = thread_state(row.get({"Replica_SQL_Running", "Slave_SQL_Running"}).value_or(""));
+  const bool has_until = raw.get("Until_Condition").value_or("None") != "None";
   return {
       .name = std::string(either(raw, "Channel_Name", "Connection_name")),
       .source = {row.text({"Source_Host", "Master_Host"}), row.number<std::uint16_t>({"Source_Port", "Master_Port"})},
@@ -139,10 +140,11 @@ ReplicationChannel decode_channel(const Row& raw, const ChannelRow& row) {
       .has_filters = !filters.empty(),
       .tls = decode_tls(row),
       .filters = std::move(filters),
-      .has_until_condition = is_started(applier) && raw.get("Until_Condition").value_or("None") != "None",
+      .has_until_condition = is_started(applier) && has_until,
       .ignored_server_ids = id_list(raw.text("Replicate_Ignore_Server_Ids")),
       .do_domain_ids = id_list(raw.text("Replicate_Do_Domain_Ids")),
       .ignored_domain_ids = id_list(raw.text("Replicate_Ignore_Domain_Ids")),
+      .has_stopped_at_until = !is_started(applier) && has_until,
   };
 }
 

@@ -108,14 +108,16 @@ std::string why_cannot_follow(const Contender& replica, const Contender& source,
 
 // Only what the source has applied is fetched, so its delay does not matter. Filters are compared for one channel.
 bool can_fetch_from(const Contender& replica, const Contender& source, const LostMaster& lost) {
+  const bool can_apply = why_cannot_apply(replica, lost).empty();
   const auto objections = safety::may_replicate(
-      replica, source, {.former_source = lost.instance.get(), .position = replica.state.received});
+      replica, source,
+      {.former_source = lost.instance.get(), .position = can_apply ? replica.state.received : replica.state.executed});
   const auto matters = [](const safety::Objection& each) {
     return each.refusal != Refusal::delay && each.refusal != Refusal::replication_filters;
   };
   const auto filters = filters_of(source.state, lost);
   return std::ranges::none_of(objections, matters) && (filters.empty() || filters == filters_of(replica.state, lost)) &&
-         own_binlog_filters(source, lost).empty() && why_cannot_apply(replica, lost).empty();
+         own_binlog_filters(source, lost).empty() && (can_apply || may_be_started(replica, lost));
 }
 
 std::string name_of(const ServerVersion& version) {
@@ -193,6 +195,14 @@ std::string why_cannot_apply(const Contender& replica, const LostMaster& lost) {
     return "both replication threads are stopped, and starting one would delete its relay log";
   }
   return "";
+}
+
+bool may_be_started(const Contender& replica, const LostMaster& lost) {
+  const auto* channel = source_channel(replica.state, lost);
+  return replica.rule == PromotionRule::prefer && replica.failure.empty() && replica.second_choice.empty() &&
+         channel != nullptr && channel->uses_gtid() && !is_started(channel->io_thread) &&
+         !is_started(channel->sql_thread) && channel->last_io_errno == 0 && channel->last_sql_errno == 0 &&
+         channel->sql_delay.count() == 0 && !channel->has_stopped_at_until;
 }
 
 bool has_uncounted_relay_log(const ServerState& state, const LostMaster& lost) {

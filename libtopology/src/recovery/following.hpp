@@ -45,6 +45,9 @@ namespace topology::recovery {
 [[nodiscard]] std::string own_binlog_filters(const Contender& server, const LostMaster& lost);
 // Why what waits in its relay log is out of reach; "" when it can be applied.
 [[nodiscard]] std::string why_cannot_apply(const Contender& replica, const LostMaster& lost);
+// Whether it is preferred, and an operator has merely stopped it. It may then be started to fetch what it lacks from
+// another replica, although MariaDB deletes its relay log for that.
+[[nodiscard]] bool may_be_started(const Contender& replica, const LostMaster& lost);
 // MariaDB shows no received GTIDs for a channel that replicates by file and position: this says whether its relay log
 // holds more than ServerState::received tells.
 [[nodiscard]] bool has_uncounted_relay_log(const ServerState& state, const LostMaster& lost);

@@ -69,7 +69,8 @@ std::string Ranking::explain(const Candidate& worse, const Candidate& better) co
   const auto& own = attributes_of(worse.contender->instance.get());
   const auto& others = attributes_of(better.contender->instance.get());
   if (low < high) {
-    return "cannot get every transaction that " + name + " has";
+    const auto cause = why_cannot_apply(*worse.contender, lost_);
+    return "cannot get every transaction that " + name + " has" + (cause.empty() ? "" : ": " + cause);
   }
   if (low.is_blocked != high.is_blocked) {
     return worse.contender->blocked_by;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "following.hpp"
+#include "recovery/durability_proof.hpp"
 #include "safety/rules.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
@@ -23,9 +24,26 @@ std::string is_unusable(const Contender& contender, const Situation& /*situation
   return contender.state.version.is_binlog_server() ? "is a binlog server without data of its own" : "";
 }
 
+// It may be started, and another replica can give it more than it has applied, including all of its relay log.
+bool can_catch_up_once_started(const Contender& contender, const Situation& situation) {
+  const auto& lost = situation.lost;
+  const auto can_serve = [&](const Contender* other) {
+    const auto& state = other->state;
+    const auto offered =
+        situation.history.part_of(why_cannot_apply(*other, lost).empty() ? state.received : state.executed, *other);
+    return other != &contender && offered.contains(situation.history.part_of(contender.state.received, contender)) &&
+           !contender.state.executed.contains(offered) && can_fetch_from(contender, *other, lost);
+  };
+  return may_be_started(contender, lost) && std::ranges::any_of(situation.servers, can_serve);
+}
+
 std::string has_no_transactions(const Contender& contender, const Situation& situation) {
   const auto& state = contender.state;
   if (!situation.has_gtids || !situation.history.part_of(state.received, contender).empty()) {
+    return "";
+  }
+  // It did replicate from the master, and was stopped before the first transaction.
+  if (has_relay_log(state, situation.lost) && can_catch_up_once_started(contender, situation)) {
     return "";
   }
   if (lacks_gtids(contender)) {
@@ -55,7 +73,7 @@ std::string cannot_apply(const Contender& contender, const Situation& situation)
   const bool has_more = has_uncounted_relay_log(state, situation.lost) ||
                         (!situation.has_gtids && channel != nullptr &&
                          (channel->last_sql_errno != 0 || channel->read_coordinates != channel->exec_coordinates));
-  if (reason.empty() || (waiting == 0 && !has_more)) {
+  if (reason.empty() || (waiting == 0 && !has_more) || can_catch_up_once_started(contender, situation)) {
     return contender.failure;
   }
   return "has " + (waiting == 0 ? "transactions" : count_of(waiting, "transaction")) +
@@ -121,6 +139,10 @@ std::string is_second_choice(const Contender& contender, const Situation& situat
   };
   if (!is_unfiltered(&contender) && std::ranges::any_of(situation.servers, is_unfiltered)) {
     return "has replication filters";
+  }
+  if (const auto* channel = source_channel(contender.state, situation.lost);
+      channel != nullptr && channel->has_stopped_at_until) {
+    return "its SQL thread has stopped at an UNTIL condition";
   }
   return contender.second_choice;
 }

@@ -163,3 +163,58 @@ TEST_CASE("A successor does not catch up from a replica that would send it anoth
   CHECK(replicas.successor() == "db2");
   CHECK_FALSE(replicas.choose().catch_up_from);
 }
+
+TEST_CASE("A stopped replica catches up only if it is preferred and nothing else is wrong with it") {
+  topology_test::Replicas replicas(topology::Flavour::mariadb);
+  replicas.add(2, "0-1-20").add(3, "0-1-10");
+  for (auto& each : replicas.contenders) {
+    each.state.channels[0].mariadb_using_gtid = "Slave_Pos";
+  }
+  auto& stopped = replicas.contenders[1];
+  auto& channel = stopped.state.channels[0];
+  channel.sql_thread = topology::ThreadState::stopped;
+  stopped.rule = topology::PromotionRule::prefer;
+  stopped.state.received = topology_test::mariadb(GENERATE("0-1-10", "0-1-15"));
+  REQUIRE(replicas.successor() == "db3");
+  CHECK(replicas.choose().catch_up_from == topology_test::key("db2"));
+  CHECK(replicas.choose().missing.empty());
+  std::string successor = "db2";
+  SECTION("not preferred") {
+    stopped.rule = topology::PromotionRule::neutral;
+  }
+  SECTION("an error of its applier") {
+    channel.last_sql_errno = 1062;
+  }
+  SECTION("an error of its receiver") {
+    channel.last_io_errno = 1236;
+  }
+  SECTION("a delay") {
+    channel.sql_delay = std::chrono::seconds(60);
+  }
+  SECTION("an UNTIL condition") {
+    channel.has_stopped_at_until = true;
+  }
+  SECTION("a downtime") {
+    stopped.second_choice = "it is downtimed";
+  }
+  SECTION("too far behind") {
+    replicas.policy.catch_up_limit = 9;
+  }
+  SECTION("the other one has purged what it needs") {
+    replicas.contenders[0].state.purged = topology_test::mariadb("0-1-12");
+  }
+  SECTION("it has no transaction") {
+    stopped.state.received = stopped.state.executed = topology_test::mariadb("");
+    stopped.state.binlog_state = {};
+    SECTION("and has never connected") {}
+    SECTION("because it was stopped before the first one") {
+      channel.read_coordinates = channel.exec_coordinates = {"binlog.000001", 300};
+      successor = "db3";
+    }
+  }
+  SECTION("its relay log has the only copy") {
+    stopped.state.received = topology_test::mariadb("0-1-21");
+    successor = "";
+  }
+  CHECK(replicas.successor() == successor);
+}

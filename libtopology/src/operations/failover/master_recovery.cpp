@@ -179,8 +179,11 @@ bool MasterRecovery::is_dispensable(const ReplicaSession& moved) const {
 void MasterRecovery::renew_candidates() {
   replicas_.release_moved([this](const ReplicaSession& replica) { return is_dispensable(replica); });
   replicas_.renew([this](Contender& contender) {
+    const auto* const probed = contender.instance->primary_channel();
+    const bool was_stopped = probed != nullptr && !is_started(probed->io_thread);
     options_.renew(contender);
-    if (contender.second_choice.empty() && !replicas_.find(contender.instance->key)->will_receive()) {
+    if (contender.second_choice.empty() && !replicas_.find(contender.instance->key)->will_receive() &&
+        !(was_stopped && contender.rule == PromotionRule::prefer)) {
       contender.second_choice = "its replication is stopped after the hooks";
     }
   });

@@ -375,6 +375,17 @@ asio::awaitable<bool> Succession::bring_up_to_date() {
   co_return is_dead_ && successor_->is_usable();
 }
 
+std::string Succession::describe_passed_over() const {
+  std::string text;
+  for (const auto& each : report_.choice.verdicts) {
+    if (successor_->contender().rule != PromotionRule::prefer && !policy_.requested &&
+        replicas_.find(each.key)->contender().rule == PromotionRule::prefer) {
+      text += "; the preferred " + each.key.to_string() + " does not: " + each.reason;
+    }
+  }
+  return text;
+}
+
 asio::awaitable<bool> Succession::choose() {
   const auto begun = steady_clock::now();
   const auto* const earlier = successor_;
@@ -410,7 +421,7 @@ asio::awaitable<bool> Succession::choose() {
     co_return false;
   }
   if (successor_ != earlier) {
-    context_.done(Step::choose, begun, successor_->key(), "takes the master's place");
+    context_.done(Step::choose, begun, successor_->key(), "takes the master's place" + describe_passed_over());
   }
   co_return true;
 }

@@ -72,6 +72,8 @@ class Succession {
   void note_relay_logs();
   Task roll_back_partial_transaction();
   [[nodiscard]] Done choose();
+  // Why no replica with the rule `prefer` is the successor; "" if one is, or if there is none.
+  [[nodiscard]] std::string describe_passed_over() const;
   [[nodiscard]] Done read_slow_replicas();
   Task read_slow_replica(ReplicaSession& replica);
   [[nodiscard]] bool is_slow(const ReplicaSession& replica) const;

@@ -54,6 +54,45 @@ TEST_CASE_METHOD(BusyCluster, "A preferred replica with a backlog or a long stat
   CHECK(work.result() == "100,100");
 }
 
+TEST_CASE_METHOD(BusyCluster, "A stopped replica that is preferred catches up, unless it has stopped at UNTIL") {
+  enum class Stopped { with_all_applied, with_relay_log, at_until };
+  const auto how = GENERATE(Stopped::with_all_applied, Stopped::with_relay_log, Stopped::at_until);
+  CAPTURE(how);
+  auto& preferred = servers[2];
+  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  Controlled observed(preferred);
+  change_thread(preferred, "STOP", how == Stopped::with_relay_log ? "SQL_THREAD" : "");
+  insert_rows(servers.master(), 1);
+  if (how == Stopped::with_relay_log) {
+    await_received(preferred, servers.master());
+  } else if (how == Stopped::at_until) {
+    const auto last = Controlled(servers.master()).state().executed.to_string();
+    preferred.execute((is_mysql ? "START REPLICA UNTIL SQL_AFTER_GTIDS = '" : "START SLAVE UNTIL master_gtid_pos = '") +
+                      last + "'");
+    REQUIRE(support::wait_until([&] { return observed.state().channels.at(0).has_stopped_at_until; }, 20s));
+  }
+  change_thread(preferred, "STOP", "");
+  insert_rows(servers.master(), 1);
+  const auto rows = rows_of(servers.master());
+  await_received(servers[1], servers.master());
+  auto failure = recovery.failure(servers);
+  failure.replicas.back().rule = topology::PromotionRule::prefer;
+  servers.master().kill();
+  options.renew = [](topology::recovery::Contender& /*unchanged*/) {};
+  const auto report = recover_with(recovery, failure, options, {.hooks_take_time = true});
+  INFO(timeline(report));
+  if (how == Stopped::at_until) {
+    CHECK(report.successor == key_of(servers[1]));
+    CHECK_THAT(timeline(report), Catch::Matchers::Contains("does not: its SQL thread has stopped at an UNTIL"));
+    CHECK(observed.state().channels.at(0).sql_thread == topology::ThreadState::stopped);
+    return;
+  }
+  REQUIRE(report.successor == key_of(preferred));
+  CHECK(rows_of(preferred) == rows);
+  CHECK(report.followers == std::vector{key_of(servers[1])});
+  CHECK(report.errors.empty());
+}
+
 TEST_CASE_METHOD(BusyCluster, "With the loss accepted under wait, a replica whose applier has failed follows too") {
   auto session = servers.master().connect(sandbox::root_account());
   for (const auto* statement : {"SET sql_log_bin = 0", "CREATE TABLE app.own (id INT PRIMARY KEY)",
