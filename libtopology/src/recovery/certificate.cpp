@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/ascii.hpp"
+#include "core/format.hpp"
 #include "following.hpp"
 #include "semi_sync_proof.hpp"
 #include "topology/instance.hpp"
@@ -150,7 +151,7 @@ class Examination {
     const auto proof = prove_semi_sync(evidence_);
     if (!has_last || !behind_.empty() || !proof.gap.empty()) {
       certificate_.verdict = CertificateVerdict::bounded;
-      certificate_.reason = !proof.gap.empty() ? proof.gap : !has_last ? why_behind_master() : behind_;
+      certificate_.reason = !behind_.empty() ? behind_ : !proof.gap.empty() ? proof.gap : why_behind_master();
       return;
     }
     // What the master had acknowledged up to its last ping is in the set that was read then, and all later ones needed
@@ -219,13 +220,19 @@ class Examination {
     if (const auto last = pings_.empty() ? std::nullopt : set_of(pings_.back(), evidence_.lost)) {
       missing = last->subtracted(evidence_.successor_set);
     }
+    TransactionSet given_up;
+    std::vector<std::string> holders;
     for (const auto& replica : certificate_.replicas) {
       const auto more = of_master(replica.received.subtracted(evidence_.successor_set), evidence_.lost);
       if (!more.empty()) {
-        missing = missing.united(more);
-        behind_ = replica.key.to_string() + " has received transactions that " + certificate_.successor.to_string() +
-                  " lacks: " + brief(more);
+        given_up = given_up.united(more);
+        holders.push_back(replica.key.to_string());
       }
+    }
+    if (!given_up.empty()) {
+      missing = missing.united(given_up);
+      behind_ = format("{} lacks {} that {} had received and that the failover gave up", certificate_.successor,
+                       describe_missing(given_up, evidence_.successor_set), join(holders, " and "));
     }
   }
 

@@ -177,7 +177,14 @@ const std::vector<Case> replicas{
     {"one is on record with more than it has now", [](auto& e) { e.lost.holders.baseline = mysql(own(104)); },
      "lacks commits"},
     {"one has more than the successor", [](auto& e) { after(e, 3).received = mysql(own(104)); },
-     "db3:3306 has received transactions that db2:3306 lacks: " + uuid(1) + ":104"},
+     "db2:3306 lacks 1 transaction (" + uuid(1) + ":104) that db3:3306 had received"},
+    {"two have not applied it, and so were not frozen",
+     [](auto& e) {
+       after(e, 2).received = after(e, 3).received = mysql(own(105));
+       e.frozen = {key("db4")};
+     },
+     "lacks 2 transactions (" + uuid(1) +
+         ":104-105) that db2:3306 and db3:3306 had received and that the failover gave up"},
     {"one has a transaction of its own", [](auto& e) { after(e, 3).received = mysql(own(103) + "," + uuid(3) + ":1"); },
      ""},
 };

@@ -5,11 +5,24 @@
 #include "operations/failover/succession.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::recovery {
 
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
+
+namespace {
+
+// The successor has nothing of the relay log, so the applier will not meet the transaction again.
+bool has_failed_on_discarded_transaction(const ServerState& replica, const ReplicationChannel* channel,
+                                         const TransactionSet& of_successor) {
+  const auto unapplied = count_missing(replica.received, replica.executed);
+  return channel != nullptr && !is_started(channel->sql_thread) && channel->last_sql_errno != 0 && unapplied > 0 &&
+         unapplied == count_missing(replica.received, replica.executed.united(of_successor));
+}
+
+}  // namespace
 
 bool Succession::can_continue(const TransactionSet& position) const {
   return find_gap_in_log(promoted_.state, position).empty();
@@ -116,6 +129,9 @@ asio::awaitable<void> Succession::repoint(ReplicaSession& replica) {
   }
   if (replica.is_usable() && is_listed(replica) && !replica.contender().state.semi_sync.replica_enabled) {
     [[maybe_unused]] const auto enabled = co_await replica.enable_semi_sync_replica();  // it follows in any case
+  }
+  if (must_move && has_failed_on_discarded_transaction(replica.contender().state, replica.channel(), has_)) {
+    replica.start_applier_when_moved();
   }
   moved = co_await replica.follow(successor, std::move(position));
   if (moved) {

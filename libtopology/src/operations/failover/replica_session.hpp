@@ -144,6 +144,8 @@ class ReplicaSession {
   // Changes the source, and reads back that the threads which ran before run again and that the source accepts it.
   // With coordinates by file and position; a replica that names the source already keeps its own.
   [[nodiscard]] Done follow(InstanceKey source, std::optional<BinlogCoordinates> coordinates = std::nullopt);
+  // Makes follow() treat the applier as one that ran before the recovery.
+  void start_applier_when_moved() noexcept { before_.sql_thread = ThreadState::running; }
   // By Pseudo-GTID: where the source's binary log continues after what it has applied, which must be final.
   [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> match(InstanceKey source);
   // Why it has lost its role as a semi-sync source, though it follows; "" when it has not.

@@ -110,6 +110,8 @@ TEST_CASE_METHOD(BusyCluster, "With the loss accepted under wait, a replica whos
   const auto report = recover_with(recovery, failure, options, {});
   INFO(timeline(report));
   CHECK(report.followers == std::vector{key_of(servers[2])});
+  insert_rows(servers[1], 1);
+  CHECK(support::wait_until([&] { return rows_of(servers[2]) == rows_of(servers[1]); }, 20s));
 }
 
 }  // namespace
