@@ -18,6 +18,11 @@ bool waits_for_replicas(const topology::Finding& finding) {
           facts.count_valid_replicas == 0);
 }
 
+// Every voter pings the masters, so a new leader knows this before its first probe has ended.
+bool is_shown_by_pings(const topology::AnalysisFacts& facts) {
+  return facts.cannot_commit || facts.is_reached_by_no_node;
+}
+
 std::string describe_transfer(std::uint64_t bytes_left) {
   constexpr double megabyte = 1e6;
   return "its master waits for semi-sync replicas that are receiving its binary log" +
@@ -59,13 +64,23 @@ class WriteAssessment {
   }
 
   void add(HealthProblem problem) { verdict_.problems.push_back(std::move(problem)); }
+  [[nodiscard]] Level outage_level() const {
+    return facts_.expects_writes ? Level::critical : cluster_.members.size() > 1 ? Level::warning : Level::notice;
+  }
   void add_outage(std::string_view code, const std::string& cause, Remedy remedy) {
     verdict_.takes_writes = Answer::no;
-    const auto level = facts_.expects_writes         ? Level::critical
-                       : cluster_.members.size() > 1 ? Level::warning
-                                                     : Level::notice;
-    add({Aspect::writes, level, std::string(code), master_.key(), "the cluster takes no writes: " + cause,
+    add({Aspect::writes, outage_level(), std::string(code), master_.key(), "the cluster takes no writes: " + cause,
          std::move(remedy)});
+  }
+
+  // A replica notices a silent master only after its net timeout, unless it is tested. A hold prevents that test, and
+  // `recover` makes it. If the replicas have noticed, something else keeps the master from counting as dead.
+  void add_probable_outage(const topology::Finding& finding) {
+    const bool is_unnoticed = finding.facts.count_valid_receiving_replicas > 0;
+    add({Aspect::writes, outage_level(), std::string(topology::to_string(Code::unreachable_master)), master_.key(),
+         std::string("writes have probably stopped: no node reaches its master") +
+             (is_unnoticed ? ", which its replicas have not noticed yet" : ""),
+         is_unnoticed ? dead_master_remedy() : unreadable_master_remedy(0)});
   }
 
   // The analysis leaves out a master that is in maintenance or ignored, so the probes count as well.
@@ -73,7 +88,7 @@ class WriteAssessment {
     const auto found = std::ranges::find(facts_.findings, master_.key(), &topology::Finding::key);
     const auto* const finding = found == facts_.findings.end() ? nullptr : *found;
     const auto code = finding == nullptr ? Code::no_problem : finding->code;
-    if (awaits_probe(master_)) {
+    if (awaits_probe(master_) && !(finding != nullptr && is_shown_by_pings(finding->facts))) {
       add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
       const auto name = topology::to_string(code == Code::no_problem ? Code::dead_master : code);
@@ -92,6 +107,8 @@ class WriteAssessment {
       add_outage(
           topology::to_string(code), "its master cannot commit",
           make_remedy("check its disk and its semi-sync replicas, or run: ", stuck_master_action(finding->facts)));
+    } else if (finding != nullptr && finding->facts.is_reached_by_no_node && !is_cut_off_from_replicas()) {
+      add_probable_outage(*finding);
     } else if (!answers(master_)) {
       judge_unreadable_master();
     } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {

@@ -76,6 +76,7 @@ struct AnalysisFacts {
   bool is_semi_sync_lowered = false;
   bool is_stuck_on_acknowledgements = false;     // see CommitStall::is_stuck
   std::optional<std::uint64_t> bytes_to_send{};  // see CommitStall
+  bool is_reached_by_no_node = false;            // see Judgement
 
   // It is to be replaced, and might commit again at any moment.
   [[nodiscard]] bool must_be_fenced_first() const noexcept {

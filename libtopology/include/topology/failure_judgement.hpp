@@ -95,6 +95,8 @@ struct Judgement {
   // live, however long a login takes.
   std::vector<InstanceKey> answering_replicas{};
   bool is_refused = false;  // of dead: its host is up, and refuses connections
+  // Neither this node nor another voter reaches it, and no replica has received from it since the suspicion began.
+  bool is_reached_by_no_node = false;
 };
 
 // One line of the table that judge_failure() decides by, for documentation.

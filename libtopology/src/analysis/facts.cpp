@@ -138,6 +138,7 @@ void judge(AnalysisFacts& facts, const Tally& tally, const Node& node, const Ana
   }
   facts.reachability = corrected(facts.reachability, judgement->verdict);
   facts.is_loss_confirmed = judgement->verdict == FailureVerdict::dead;
+  facts.is_reached_by_no_node = judgement->is_reached_by_no_node;
   if (facts.is_loss_confirmed) {
     // The detector has asked the replicas; the picture is older.
     facts.count_valid_replicating_replicas = 0;

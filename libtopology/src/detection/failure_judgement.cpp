@@ -271,6 +271,8 @@ Judgement judge_failure(const FailureEvidence& evidence) {
   Judgement judgement{.verdict = rule.verdict, .reason = rule.reason(facts)};
   judgement.is_proven = rule.verdict == FailureVerdict::dead && (facts.is_refused() || facts.has_majority());
   judgement.is_refused = rule.verdict == FailureVerdict::dead && facts.is_refused();
+  judgement.is_reached_by_no_node = facts.failed >= 2 && facts.receives == 0 && facts.voters_answered == 0 &&
+                                    (facts.voters_lost > 0 || evidence.voters.empty());
   for (const auto& replica : evidence.replicas) {
     if (rule.verdict == FailureVerdict::dead && replica.word == Word::silent) {
       judgement.silent_replicas.push_back(replica.key);

@@ -38,6 +38,7 @@ struct Suspicion {
   std::shared_ptr<boost::asio::ip::tcp::socket> greeting_socket;  // while a greeting is awaited
   Judgement judgement;
   std::optional<FailureVerdict> reported;  // to the events
+  bool was_unreached = false;              // Judgement::is_reached_by_no_node of that report
   std::ptrdiff_t held_replicas = 0;        // at the last judgement
   bool was_dead = false;                   // reported so at least once
   bool was_proven = false;                 // likewise, since it was last reported dead

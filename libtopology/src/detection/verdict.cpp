@@ -181,7 +181,10 @@ void MasterWatch::report(const FailureEvidence& evidence) {
   // The login that follows a greeting may still complete.
   const bool is_logging_in = suspicion->is_newest_attempt(Contact::greeted) && !suspicion->was_dead &&
                              Clock::now() - suspicion->opened < context_->settings->connect_timeout;
-  if (verdict == FailureVerdict::wait || suspicion->reported == verdict || is_logging_in) {
+  const bool is_unreached = suspicion->judgement.is_reached_by_no_node;
+  const bool is_known =
+      suspicion->reported == verdict && (verdict == FailureVerdict::dead || suspicion->was_unreached == is_unreached);
+  if (verdict == FailureVerdict::wait || is_known || is_logging_in) {
     return;
   }
   // Replicas are often the first to notice that a master is back.
@@ -196,6 +199,7 @@ void MasterWatch::report(const FailureEvidence& evidence) {
     return;
   }
   suspicion->reported = verdict;
+  suspicion->was_unreached = is_unreached;
   if (verdict == FailureVerdict::dead) {
     suspicion->was_dead = true;
     suspicion->was_proven = suspicion->judgement.is_proven;

@@ -130,6 +130,28 @@ TEST_CASE("a master whose replicas are receiving is not replaced, and no failove
   CHECK(is_replaced());
 }
 
+TEST_CASE("a new leader reports waiting commits while its first probe waits behind them") {
+  JudgedCluster cluster;
+  cluster.fleet.check("db1") = {};
+  cluster.fleet.check("db2").last_check_valid = false;
+  CHECK_THAT(summary_of(cluster.verdict()), Contains("takes writes: unknown"));
+  cluster.evidence.commit_stalls[key("db1")] = {.waits_for_replicas = true};
+  CHECK_THAT(summary_of(cluster.verdict()), Contains("critical; takes writes: no"));
+}
+
+TEST_CASE("writes have probably stopped if no node reaches the master, although its replica is still connected") {
+  JudgedCluster cluster;
+  cluster.lose_master(2002);
+  auto& judgement = cluster.evidence.judgements[key("db1")];
+  judgement.verdict = topology::FailureVerdict::only_for_us;
+  CHECK(cluster.verdict().level() == Severity::warning);
+  judgement.is_reached_by_no_node = true;
+  const auto problem = cluster.verdict().problems.at(0);
+  CHECK(problem.severity == Severity::critical);
+  CHECK_THAT(problem.problem, Contains("writes have probably stopped"));
+  CHECK(problem.remedy.actions.at(0).operation == "recover");  // which the web interface offers
+}
+
 TEST_CASE("no failover is advised for a master that rejects the login") {
   for (const unsigned number : {1044U, 1045U, 1129U, 1130U, 1698U}) {
     CAPTURE(number);

@@ -239,3 +239,25 @@ TEST_CASE("The rules can be shown") {
   CHECK(rules.front().verdict == FailureVerdict::alive);
   CHECK(rules.back().verdict == FailureVerdict::dead);
 }
+
+TEST_CASE("No node reaches a master unless a voter does, or a replica has received from it") {
+  auto evidence = frozen();
+  evidence.suspected_for = 6s;
+  evidence.replicas = {replica(Word::connected)};
+  const auto is_unreached = [&] { return judge_failure(evidence).is_reached_by_no_node; };
+  CHECK(is_unreached());
+  evidence.voters.resize(2);
+  CHECK_FALSE(is_unreached());  // their views are not known
+  evidence.voters[0].word = Sees::master_lost;
+  CHECK(is_unreached());
+  SECTION("a voter") {
+    evidence.voters[1].word = Sees::master_answers;
+  }
+  SECTION("a replica") {
+    evidence.replicas.push_back(replica(Word::receives));
+  }
+  SECTION("a refused login") {
+    evidence.attempts.push_back({Contact::rejected});
+  }
+  CHECK_FALSE(is_unreached());
+}
