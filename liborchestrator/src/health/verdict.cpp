@@ -48,7 +48,7 @@ class HealthAssessment {
   static bool spoils_failover(const Point& point) {
     using enum Point::Kind;
     constexpr std::array kinds{missing_grants, binary_log,     no_gtid, cannot_follow, login_refused,
-                               hook,           single_failure, rescue,  option_file};
+                               hook,           single_failure, rescue,  option_file,   excluded};
     return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
   }
   [[nodiscard]] bool has_drained_member() const {

@@ -20,6 +20,7 @@
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
 #include "safety/server_ids.hpp"
+#include "topology/problems.hpp"
 #include "topology/remedy.hpp"
 #include "topology/replication_links.hpp"
 #include "topology/text.hpp"
@@ -444,6 +445,20 @@ class Assessment {
            !instance->supports_mysql_gtid();
   }
 
+  // The rank of a running replica changes with its lag, so only a stopped one is reported.
+  void add_passed_over(const Node& node) {
+    const auto is_preferred = [&](const Node& each) {
+      return promotion_rule_of(*facts_.view.annotations, each.key(), each.instance(), facts_.view.now) ==
+             PromotionRule::prefer;
+    };
+    const auto* const verdict = verdict_on(node);
+    if (choice_.successor && verdict != nullptr && is_preferred(node) && !is_replicating(*node.instance()) &&
+        !is_preferred(*facts_.view.find(*choice_.successor))) {
+      add(Severity::weakens, Kind::excluded, node.key(),
+          "it is preferred, but would not be promoted: " + verdict->reason);
+    }
+  }
+
   void add_server(const Node& node) {
     const bool is_downtimed = downtime_of(*facts_.view.annotations, node.key(), facts_.view.now) != nullptr;
     std::vector<Point> points;
@@ -473,6 +488,7 @@ class Assessment {
     if (!choice_.successor && !is_explained && verdict != nullptr && verdict->verdict == Verdict::excluded) {
       add(Severity::prevents, Kind::excluded, node.key(), "it cannot be promoted: " + verdict->reason);
     }
+    add_passed_over(node);
     std::move(points.begin(), points.end(), std::back_inserter(result_.points));
     if (!is_downtimed) {
       add_silence(node);
