@@ -11,3 +11,5 @@ orchestrator_add_test(e2e_problems_test LABELS e2e SOURCES problems_test.cpp
   DEPENDS failover_harness orchestrator_client test_support TIMEOUT 240)
 orchestrator_add_long_test(e2e_long_problems env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2
   "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_problems_test,orchestrator_program>>" "[mysql-problems]")
+
+orchestrator_add_test(e2e_outages_test LABELS e2e SOURCES outages_test.cpp DEPENDS failover_harness TIMEOUT 240)
