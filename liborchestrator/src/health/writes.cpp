@@ -1,4 +1,8 @@
 // Decides whether a cluster takes writes, and on one server only.
+#include <fmt/format.h>
+
+#include <cmath>
+
 #include "health/steps.hpp"
 #include "topology/durability.hpp"
 
@@ -12,6 +16,19 @@ bool waits_for_replicas(const topology::Finding& finding) {
          (finding.code == Code::locked_semi_sync_master_hypothesis && facts.cannot_commit) ||
          (finding.code == Code::master_cannot_commit && facts.is_blocked_by_semi_sync &&
           facts.count_valid_replicas == 0);
+}
+
+// Every voter pings the masters, so a new leader knows this before its first probe has ended.
+bool is_shown_by_pings(const topology::AnalysisFacts& facts) {
+  return facts.cannot_commit || facts.is_reached_by_no_node;
+}
+
+std::string describe_transfer(std::uint64_t bytes_left) {
+  constexpr double megabyte = 1e6;
+  return "its master waits for semi-sync replicas that are receiving its binary log" +
+         (bytes_left == 0 ? ""
+                          : fmt::format("; up to {:.1f} MB are left",
+                                        std::ceil(static_cast<double>(bytes_left) / megabyte * 10) / 10));
 }
 
 class WriteAssessment {
@@ -47,13 +64,23 @@ class WriteAssessment {
   }
 
   void add(HealthProblem problem) { verdict_.problems.push_back(std::move(problem)); }
+  [[nodiscard]] Level outage_level() const {
+    return facts_.expects_writes ? Level::critical : cluster_.members.size() > 1 ? Level::warning : Level::notice;
+  }
   void add_outage(std::string_view code, const std::string& cause, Remedy remedy) {
     verdict_.takes_writes = Answer::no;
-    const auto level = facts_.expects_writes         ? Level::critical
-                       : cluster_.members.size() > 1 ? Level::warning
-                                                     : Level::notice;
-    add({Aspect::writes, level, std::string(code), master_.key(), "the cluster takes no writes: " + cause,
+    add({Aspect::writes, outage_level(), std::string(code), master_.key(), "the cluster takes no writes: " + cause,
          std::move(remedy)});
+  }
+
+  // A replica notices a silent master only after its net timeout, unless it is tested. A hold prevents that test, and
+  // `recover` makes it. If the replicas have noticed, something else keeps the master from counting as dead.
+  void add_probable_outage(const topology::Finding& finding) {
+    const bool is_unnoticed = finding.facts.count_valid_receiving_replicas > 0;
+    add({Aspect::writes, outage_level(), std::string(topology::to_string(Code::unreachable_master)), master_.key(),
+         std::string("writes have probably stopped: no node reaches its master") +
+             (is_unnoticed ? ", which its replicas have not noticed yet" : ""),
+         is_unnoticed ? dead_master_remedy() : unreadable_master_remedy(0)});
   }
 
   // The analysis leaves out a master that is in maintenance or ignored, so the probes count as well.
@@ -61,7 +88,7 @@ class WriteAssessment {
     const auto found = std::ranges::find(facts_.findings, master_.key(), &topology::Finding::key);
     const auto* const finding = found == facts_.findings.end() ? nullptr : *found;
     const auto code = finding == nullptr ? Code::no_problem : finding->code;
-    if (awaits_probe(master_)) {
+    if (awaits_probe(master_) && !(finding != nullptr && is_shown_by_pings(finding->facts))) {
       add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
       const auto name = topology::to_string(code == Code::no_problem ? Code::dead_master : code);
@@ -69,6 +96,9 @@ class WriteAssessment {
                                     {"start it or, if it runs, use attach-replica or reattach-replica"})
                        : add_outage(name, "its master is down", dead_master_remedy());
       verdict_.problems.back().analysis = Code::dead_master;
+    } else if (finding != nullptr && finding->facts.bytes_to_send && code == Code::master_cannot_commit) {
+      add_outage(topology::to_string(code), describe_transfer(*finding->facts.bytes_to_send),
+                 {"wait; commits go on when the transfer ends. Smaller transactions or a faster link avoid this"});
     } else if (finding != nullptr && waits_for_replicas(*finding)) {
       add_outage(topology::to_string(code), "its master waits for semi-sync replicas",
                  make_remedy("start a semi-sync replica, or accept asynchronous commits: ",
@@ -77,9 +107,11 @@ class WriteAssessment {
       add_outage(
           topology::to_string(code), "its master cannot commit",
           make_remedy("check its disk and its semi-sync replicas, or run: ", stuck_master_action(finding->facts)));
+    } else if (finding != nullptr && finding->facts.is_reached_by_no_node && !is_cut_off_from_replicas()) {
+      add_probable_outage(*finding);
     } else if (!answers(master_)) {
       judge_unreadable_master();
-    } else if (const auto* lost = find(Point::Kind::lost_history)) {
+    } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {
       add_outage("read-only-master", "its master is read-only, and " + lost->problem, remedy_of(*lost));
     } else if (master_.instance()->read_only) {
       add_outage("read-only-master", "its master is read-only", read_only_remedy());

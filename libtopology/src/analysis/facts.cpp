@@ -138,6 +138,7 @@ void judge(AnalysisFacts& facts, const Tally& tally, const Node& node, const Ana
   }
   facts.reachability = corrected(facts.reachability, judgement->verdict);
   facts.is_loss_confirmed = judgement->verdict == FailureVerdict::dead;
+  facts.is_reached_by_no_node = judgement->is_reached_by_no_node;
   if (facts.is_loss_confirmed) {
     // The detector has asked the replicas; the picture is older.
     facts.count_valid_replicating_replicas = 0;
@@ -159,9 +160,10 @@ void take_stall(AnalysisFacts& facts, const CommitStall& stall, const Cluster& c
   facts.cannot_commit = true;
   facts.is_blocked_by_semi_sync = stall.waits_for_replicas;
   facts.is_stuck_on_acknowledgements = stall.is_stuck;
+  facts.bytes_to_send = stall.bytes_to_send;
   facts.is_replaced_as_stuck =
-      stall.is_stuck || (facts.count_valid_receiving_replicas > 0 && now - stall.since >= policy.stuck_master_timeout &&
-                         policy.recovers_stuck_master(cluster));
+      stall.is_stuck || (facts.count_valid_receiving_replicas > 0 && !stall.bytes_to_send &&
+                         now - stall.since >= policy.stuck_master_timeout && policy.recovers_stuck_master(cluster));
   // It answers pings. MariaDB's probe hangs behind two waiting commits, so the probed count of clients is outdated.
   if (stall.waits_for_replicas && facts.reachability != Reachability::answers) {
     facts.reachability = Reachability::answers;

@@ -98,6 +98,10 @@ void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& succ
   fleet_->note_successor(cluster, successor);
 }
 
+void Discovery::note_former_source(const InstanceKey& successor, const InstanceKey& old_master) {
+  fleet_->note_former_source(successor, old_master);
+}
+
 void Discovery::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
   fleet_->note_deposed(deposed, master);
 }
@@ -125,6 +129,7 @@ std::chrono::steady_clock::duration Discovery::probe_duration(const InstanceKey&
 }
 
 std::shared_ptr<const Observation> Discovery::observation(const InstanceKey& key) const {
+  fleet_->follow_clock();
   const auto entry = fleet_->find(fleet_->resolved(key));
   return entry ? entry->observation : nullptr;
 }

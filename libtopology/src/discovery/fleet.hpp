@@ -72,6 +72,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
+  void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
   void stretch_polls(double factor) { poll_stretch_ = std::max(1.0, factor); }
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);
@@ -80,6 +81,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   // Includes the results that the schedule would still delay.
   std::shared_ptr<const Topology> current_topology();
   FleetEntryPtr find(const InstanceKey& key) const;
+  // Updates CheckStatus::clock_step of all observations.
+  void follow_clock();
 
   std::vector<ProbeSample> samples(std::chrono::seconds last) const;
   std::size_t active() const noexcept { return places_.taken() + dead_places_.taken(); }
@@ -167,6 +170,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   boost::asio::steady_timer sweep_timer_;
   bool stopped_ = false;
   double poll_stretch_ = 1;
+  std::optional<SystemTime::duration> clock_offset_;  // of the time of day from the steady clock
 
   std::unordered_map<InstanceKey, FleetEntryPtr> entries_;
   InstanceNames names_;

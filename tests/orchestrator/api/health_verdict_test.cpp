@@ -114,6 +114,44 @@ TEST_CASE("every write outage of a protected cluster is critical and has a remed
   CHECK_THAT(verdict.problems.at(0).remedy.text, Contains(remedy));
 }
 
+TEST_CASE("a master whose replicas are receiving is not replaced, and no failover is advised") {
+  JudgedCluster cluster;
+  auto& stall = cluster.evidence.commit_stalls[key("db1")];
+  stall = {.waits_for_replicas = true, .bytes_to_send = 3'150'000};
+  const auto problem = cluster.verdict().problems.at(0);
+  CHECK_THAT(problem.problem, Contains("takes no writes") && Contains("are receiving") && Contains("3.2 MB"));
+  CHECK(problem.remedy.actions.empty());
+  const auto is_replaced = [&] {
+    const topology::AnalysisPolicy policy{.recovers_stuck_master = [](const topology::Cluster&) { return true; }};
+    return topology::analyze(cluster.fleet.build(), cluster.evidence, policy).at(0).is_actionable;
+  };
+  CHECK_FALSE(is_replaced());
+  stall.bytes_to_send.reset();
+  CHECK(is_replaced());
+}
+
+TEST_CASE("a new leader reports waiting commits while its first probe waits behind them") {
+  JudgedCluster cluster;
+  cluster.fleet.check("db1") = {};
+  cluster.fleet.check("db2").last_check_valid = false;
+  CHECK_THAT(summary_of(cluster.verdict()), Contains("takes writes: unknown"));
+  cluster.evidence.commit_stalls[key("db1")] = {.waits_for_replicas = true};
+  CHECK_THAT(summary_of(cluster.verdict()), Contains("critical; takes writes: no"));
+}
+
+TEST_CASE("writes have probably stopped if no node reaches the master, although its replica is still connected") {
+  JudgedCluster cluster;
+  cluster.lose_master(2002);
+  auto& judgement = cluster.evidence.judgements[key("db1")];
+  judgement.verdict = topology::FailureVerdict::only_for_us;
+  CHECK(cluster.verdict().level() == Severity::warning);
+  judgement.is_reached_by_no_node = true;
+  const auto problem = cluster.verdict().problems.at(0);
+  CHECK(problem.severity == Severity::critical);
+  CHECK_THAT(problem.problem, Contains("writes have probably stopped"));
+  CHECK(problem.remedy.actions.at(0).operation == "recover");  // which the web interface offers
+}
+
 TEST_CASE("no failover is advised for a master that rejects the login") {
   for (const unsigned number : {1044U, 1045U, 1129U, 1130U, 1698U}) {
     CAPTURE(number);
