@@ -66,6 +66,9 @@ struct MasterPings {
   TransactionSet lost_commits{};
   // Direct replicas that have not answered the detector during the present suspicion.
   std::vector<InstanceKey> silent_replicas{};
+  // Since the last ping, this program has been suspended, or cut off from the master and all its replicas, for long
+  // enough that the master may have restarted and taken writes.
+  bool has_missed_failure = false;
 };
 
 }  // namespace topology

@@ -126,6 +126,7 @@ VoterView::Word MasterWatch::sees() const noexcept {
 
 MasterPings MasterWatch::pings() const {
   MasterPings pings{.answered = history_.pings(), .receivers = {}, .lost_commits = history_.lost_commits()};
+  pings.has_missed_failure = has_missed_failure_;
   for (const auto& replica : replicas_) {
     if (replica->was_connected()) {
       pings.receivers.push_back(replica->key());
@@ -285,6 +286,8 @@ void MasterWatch::remember(MasterLastSeen ping) {
                                  ping.acknowledged == last_seen_->acknowledged;
   unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(now)) : std::nullopt;
   ping.unacknowledged_for = std::chrono::ceil<std::chrono::milliseconds>(now - unacknowledged_since_.value_or(now));
+  last_contact_ = now;
+  has_missed_failure_ = false;
   last_seen_ = std::move(ping);
   history_.add(*last_seen_);
 }

@@ -76,6 +76,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   [[nodiscard]] bool is_evidence_stale() const;
   void renew_suspicion();
   void judge();
+  void note_contact(const FailureEvidence& evidence);
   void judge_after(std::chrono::milliseconds time);
   void let_replicas_reconnect();
   void report(const FailureEvidence& evidence);
@@ -107,6 +108,8 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   std::array<Clock::duration, 2> ping_times_{};  // of the latest two answered pings
   std::optional<Clock::time_point> unacknowledged_since_;
   bool has_released_commits_ = false;  // waiting commits have bypassed semi-sync since the last acknowledgement
+  Clock::time_point last_contact_ = Clock::now();  // with the master, its port or one of its replicas
+  bool has_missed_failure_ = false;                // see MasterPings
 
   SuspicionPtr suspicion_;  // null: it is well
   boost::asio::steady_timer turn_;

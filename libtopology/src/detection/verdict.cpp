@@ -16,6 +16,8 @@ constexpr milliseconds reconnect_after{1000};
 constexpr milliseconds short_trial{100};
 // Between two looks when there is a verdict that may still change.
 constexpr milliseconds slow_pace{500};
+// Too short for a master to restart, be made writable by an operator, and fail again.
+constexpr milliseconds longest_blind_time{10'000};
 
 }  // namespace
 
@@ -62,6 +64,17 @@ bool MasterWatch::is_evidence_stale() const {
          suspicion_->age() >= suspicion_->evidence_lifetime;
 }
 
+void MasterWatch::note_contact(const FailureEvidence& evidence) {
+  using Word = ReplicaTestimony::Word;
+  const auto has_answered = [](const auto& each) { return each.word != Word::not_asked && each.word != Word::silent; };
+  const auto now = Clock::now();
+  has_missed_failure_ =
+      has_missed_failure_ || now - last_contact_ > longest_blind_time + context_->policy.ping_interval;
+  if (suspicion_->is_newest_attempt(Contact::refused) || std::ranges::any_of(evidence.replicas, has_answered)) {
+    last_contact_ = now;
+  }
+}
+
 void MasterWatch::judge() {
   if (!suspicion_) {
     return;
@@ -75,6 +88,7 @@ void MasterWatch::judge() {
     return;
   }
   const auto seen = evidence();
+  note_contact(seen);
   const bool is_received_from =
       std::ranges::count(seen.replicas, ReplicaTestimony::Word::receives, &ReplicaTestimony::word) > 0;
   if (is_received_from && suspicion->cause == Suspicion::Cause::ping_unanswered) {
