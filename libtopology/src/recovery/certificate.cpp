@@ -84,11 +84,19 @@ bool was_rejected_by(const ServerState& replica, const LostMaster& lost) {
 }
 
 Certificate downgraded(Certificate certificate, std::string reason) {
-  certificate.verdict = CertificateVerdict::bounded;
+  certificate.verdict = certificate.survived_before ? CertificateVerdict::bounded : CertificateVerdict::unknown;
   certificate.reason = std::move(reason);
   certificate.provisional_until.reset();
   certificate.down_since.reset();
   return certificate;
+}
+
+// The provisional_until of a verdict that only a reading of the old master can confirm. It has always expired.
+constexpr SystemTime until_it_is_read{};
+
+std::string describe_unseen_failure(const Certificate& certificate) {
+  return "the failure of " + certificate.master.to_string() +
+         " was not observed, so it may have restarted and taken writes without semi-sync";
 }
 
 DurabilityRule rule_of(const MasterLastSeen& ping) {
@@ -136,9 +144,19 @@ class Examination {
     if (certificate_.verdict != CertificateVerdict::lossless) {
       examine_record();
     }
+    if (certificate_.verdict == CertificateVerdict::lossless && !is_failure_observed()) {
+      certificate_.survived_before.reset();
+      certificate_.provisional_until = until_it_is_read;
+    }
   }
 
  private:
+  // A master that was found read-only has shown what it had written until then.
+  [[nodiscard]] bool is_failure_observed() const {
+    return !pings_.empty() && !evidence_.lost.pings.has_missed_failure &&
+           (certificate_.missing.empty() || !std::ranges::all_of(pings_, &MasterLastSeen::read_only));
+  }
+
   void examine_pings() {
     const auto survivor = find_survivor();
     if (!survivor) {
@@ -309,6 +327,10 @@ Certificate settle(Certificate certificate, const EndedMaster& master) {
     return certificate;
   }
   certificate.missing = certificate.missing.united(own);
+  if (until == until_it_is_read) {
+    auto reason = describe_unseen_failure(certificate) + "; only it has " + brief(own);
+    return downgraded(std::move(certificate), std::move(reason));
+  }
   // The process that logged the successor's last transaction has logged these too, and has crashed while they waited.
   const bool has_crashed_waiting = is_first_reading && master.crashed_log_start && certificate.survived_before &&
                                    certificate.rule.timeout >= std::chrono::hours(1) &&
@@ -342,6 +364,10 @@ Certificate settle(Certificate certificate, const EndedMaster& master) {
 
 Certificate certificate_at(Certificate certificate, SystemTime now) {
   const auto name = certificate.master.to_string();
+  if (certificate.provisional_until == until_it_is_read) {
+    auto reason = describe_unseen_failure(certificate) + "; the verdict is revised when it answers";
+    return downgraded(std::move(certificate), std::move(reason));
+  }
   if (certificate.provisional_until && now >= *certificate.provisional_until) {
     const auto* const cause = certificate.down_since
                                   ? " no longer refuses connections and is not fenced, so it may have restarted"

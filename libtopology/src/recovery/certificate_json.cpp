@@ -167,6 +167,9 @@ std::string certificate_json(const Certificate& certificate) {
   if (certificate.bypass_count) {
     out["BypassCount"] = *certificate.bypass_count;
   }
+  if (certificate.was_shut_down) {
+    out["WasShutDown"] = true;
+  }
   out["SuccessorKey"] = key_value(certificate.successor);
   out["SuccessorSet"] = certificate.successor_set.to_string();
   out["Missing"] = certificate.missing.to_string();
@@ -221,6 +224,7 @@ Result<Certificate> read_certificate(std::string_view text) {
   if (fields.value("BypassCount") != nullptr) {
     certificate.bypass_count = fields.number<std::uint64_t>("BypassCount");
   }
+  certificate.was_shut_down = fields.flag("WasShutDown");
   certificate.master = fields.key("MasterKey");
   certificate.successor = fields.key("SuccessorKey");
   certificate.successor_set = std::move(*successor_set);

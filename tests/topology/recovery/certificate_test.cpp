@@ -412,6 +412,13 @@ TEST_CASE("A master that has crashed while its extra commits waited has acknowle
   CHECK(settle(certify(given), master).verdict == CertificateVerdict::bounded);
 }
 
+TEST_CASE("Pings prove nothing for a node that has lost sight of the cluster since") {
+  auto given = evidence();
+  REQUIRE(certificate_at(certify(given), given.judged_at).verdict == CertificateVerdict::lossless);
+  given.lost.pings.has_missed_failure = true;
+  CHECK(certificate_at(certify(given), given.judged_at).verdict == CertificateVerdict::unknown);
+}
+
 TEST_CASE("under Durability wait, the cluster's record stands in for pings that a new leader does not have") {
   auto given = evidence();
   auto master = *given.lost.instance;
@@ -430,7 +437,14 @@ TEST_CASE("under Durability wait, the cluster's record stands in for pings that 
     return certify(given).verdict;
   };
   REQUIRE(verdict() == CertificateVerdict::lossless);
-  CHECK(certify(given).provisional_until);
+  const auto stored = topology::recovery::read_certificate(certificate_json(certify(given))).value();
+  CHECK(certificate_at(confirm_down(stored, given.judged_at), given.judged_at).verdict == CertificateVerdict::unknown);
+  // Only the old master can show that it has not restarted and taken writes meanwhile.
+  topology::recovery::EndedMaster ended{given.judged_at, given.successor_set, topology::recovery::Restart::unobserved};
+  CHECK(certificate_at(settle(stored, ended), given.judged_at).verdict == CertificateVerdict::lossless);
+  ended.transactions = mysql(own(200));
+  ended.crashed_log_start = mysql(own(10));
+  CHECK(settle(stored, ended).verdict == CertificateVerdict::unknown);
 
   SECTION("a replica can still acknowledge") {
     given.after[1].state.channels.front().io_thread = topology::ThreadState::running;

@@ -66,6 +66,8 @@ struct Certificate {
   std::optional<SystemTime> master_started{};
   // The last SemiSync::bypass_count() that was read from that process.
   std::optional<std::uint64_t> bypass_count{};
+  // Of lossless: the old master has returned, and its binary log shows a clean shutdown.
+  bool was_shut_down = false;
 
   friend bool operator==(const Certificate&, const Certificate&) = default;
 };
@@ -118,8 +120,9 @@ struct CertificateEvidence {
 // It is read-only and its transactions have been read. Call it again whenever it had to be fenced again.
 [[nodiscard]] Certificate settle(Certificate certificate, const EndedMaster& master);
 
-// What may be shown at that time: a provisional certificate is bounded once it has expired. Keep the original for the
-// functions above, since the old master may still prove that nothing was lost.
+// What may be shown at that time: a provisional certificate is bounded once it has expired, and unknown from the start
+// if the failure was not observed. Keep the original for the functions above, since the old master may still prove that
+// nothing was lost.
 [[nodiscard]] Certificate certificate_at(Certificate certificate, SystemTime now);
 
 }  // namespace topology::recovery
