@@ -79,6 +79,7 @@ group::Result<std::string> found(const Configuration& configuration, const group
   if (!old_state->empty()) {
     report += fmt::format("Its previous state is kept in {}.\n", *old_state);
   }
+  report += "A cluster with Durability \"wait\" is not failed over automatically until its master has been read.\n";
   return report +
          (configuration.raft.enabled ? "Start it, then start the other nodes; they join it.\n" : "Start it.\n");
 }

@@ -101,6 +101,7 @@ struct GroupStatus {
   std::string trouble;  // why it is not, for people
   // The same on all members, for the life of the group. "" until a node of a release that has group ids has led it.
   std::string group_id;
+  bool is_restored = false;  // the group was founded by `restore` or `refound`
   ConfiguredAddresses configured;
   std::vector<ForeignNode> foreign_nodes;  // as of the last check, about once a second
 };

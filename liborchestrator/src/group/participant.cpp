@@ -389,6 +389,7 @@ GroupStatus Participant::status() const {
   status.applied = node.core.applied.value();
   status.members = members(node.core);
   status.group_id = watch_.record().id;
+  status.is_restored = !watch_.record().former_members.empty();
   status.foreign_nodes = watch_.foreign_nodes();
   for (const Member& member : node.core.configuration.voters) {
     if (!is_leader(node.core, member.id) || !watch_.blocker().empty()) continue;

@@ -44,6 +44,11 @@ class StateClient {
   // Up to where this node has applied the group's log.
   [[nodiscard]] std::uint64_t applied() const { return group_.status().applied; }
   [[nodiscard]] std::uint64_t term() const { return group_.status().term; }
+  // The group's id if it was founded by `restore` or `refound`, and "" otherwise.
+  [[nodiscard]] std::string restoration() const {
+    auto status = group_.status();
+    return status.is_restored ? std::move(status.group_id) : std::string();
+  }
   // See Group::still_leads().
   [[nodiscard]] boost::asio::awaitable<bool> still_leads() { return group_.still_leads(patience_for_majority); }
 

@@ -20,6 +20,7 @@ class ReplicatedStore final : public topology::supervisor::OperationStore {
   [[nodiscard]] bool leads() const override { return state_.leads(); }
   [[nodiscard]] std::uint64_t term() const override { return state_.term(); }
   boost::asio::awaitable<bool> still_leads() override { return state_.still_leads(); }
+  [[nodiscard]] std::string restoration() const override { return state_.restoration(); }
 
  private:
   StateClient& state_;

@@ -66,6 +66,8 @@ struct CommitHolders {
   bool released_at_shutdown = false;
   // Those of `in_baseline` that were read after the master's process had ended. They may also restart or fail.
   std::vector<InstanceKey> sealed{};
+  // The record comes from a backup, and the master has not been read since. The other fields may be outdated.
+  bool is_restored = false;
 
   [[nodiscard]] bool is_in_baseline(const InstanceKey& replica) const {
     return std::ranges::count(in_baseline, replica) > 0;

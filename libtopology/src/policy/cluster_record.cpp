@@ -14,7 +14,8 @@ namespace topology {
 
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
 BOOST_DESCRIBE_STRUCT(CommitHolders, (),
-                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed))
+                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed,
+                       is_restored))
 
 }  // namespace topology
 
@@ -38,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded,
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
-                       interrupted, limits_timeout, master_address, departed))
+                       interrupted, limits_timeout, master_address, departed, restoration))
 
 namespace {
 
@@ -272,12 +273,17 @@ std::string describe_wanted(const ClusterRecord& record) {
   return format("{}, and {} scheduled events", semi_sync, record.events.size() + record.missing_events.size());
 }
 
-std::string encode(const ClusterRecord& record) {
+std::string encode(ClusterRecord record, const std::string& restoration) {
+  record.restoration = restoration;
   return stored::to_text(record);
 }
 
-Result<ClusterRecord> decode_cluster_record(std::string_view text) {
-  return stored::from_text<ClusterRecord>(text);
+Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::string& restoration) {
+  auto record = stored::from_text<ClusterRecord>(text);
+  if (record && std::exchange(record->restoration, {}) != restoration && !restoration.empty() && record->has_term()) {
+    record->holders.is_restored = true;
+  }
+  return record;
 }
 
 }  // namespace topology::supervisor

@@ -60,6 +60,7 @@ struct ClusterRecord {
   // Listed replicas that an operation has read detached or with another source in this term, and has not admitted
   // since.
   std::vector<InstanceKey> departed{};
+  std::string restoration{};  // OperationStore::restoration() when the record was stored; "" in memory
 
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
 
@@ -131,7 +132,9 @@ using IsChanging = std::function<bool(const InstanceKey&)>;
 // What a successor would get, for people.
 [[nodiscard]] std::string describe_wanted(const ClusterRecord& record);
 
-[[nodiscard]] std::string encode(const ClusterRecord& record);
-[[nodiscard]] Result<ClusterRecord> decode_cluster_record(std::string_view text);
+// `restoration` is OperationStore::restoration(). The write term of a record that was encoded before it is marked as
+// restored.
+[[nodiscard]] std::string encode(ClusterRecord record, const std::string& restoration = "");
+[[nodiscard]] Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::string& restoration = "");
 
 }  // namespace topology::supervisor

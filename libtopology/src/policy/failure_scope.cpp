@@ -73,6 +73,9 @@ class Scope {
       lost.standby_of.reset();
       lost.last_seen = lost.last_seen.united(record.holders.baseline);
     }
+    if (declared == Durability::wait && lost.standby_of && !is_confirmed_standby(lost)) {
+      lost.standby_of.reset();
+    }
     const auto* const writer =
         lost.standby_of ? topology_.node(*topology_.find(*lost.standby_of)).instance() : lost.instance.get();
     if (declared != Durability::undeclared && writer != nullptr && writer->read_only &&
@@ -130,6 +133,15 @@ class Scope {
   }
 
  private:
+  // The last probe of a dead server may be stored, and older than its promotion. Its former master then replicates from
+  // it, and the two look like co-masters.
+  [[nodiscard]] bool is_confirmed_standby(const LostMaster& lost) const {
+    const auto& partner = *view_.find(*lost.standby_of);
+    const auto& pings = lost.pings.answered;
+    return (partner.observation->check.last_check_valid && !partner.instance()->read_only) ||
+           (!pings.empty() && pings.back().read_only && !lost.pings.has_missed_failure);
+  }
+
   // The failover does not read a holder that has left the master, so the baseline must stand in for it.
   void drop_moved_holders(LostMaster& lost, std::span<const Contender> replicas, const ClusterRecord& record) const {
     std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {

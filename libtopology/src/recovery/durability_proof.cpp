@@ -222,6 +222,9 @@ void note_shutdown(CommitHolders& holders, const MasterLastSeen& ping, SystemTim
 }
 
 std::string doubt_about_semi_sync(const LostMaster& lost) {
+  if (lost.holders.is_restored) {
+    return format("{} has not been seen to take writes since orchestrator's state was restored", lost.key);
+  }
   if (lost.holders.released_at_shutdown) {
     return format("{} was shut down while no replica acknowledged, which releases its waiting commits", lost.key);
   }

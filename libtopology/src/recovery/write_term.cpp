@@ -46,12 +46,12 @@ class Transition {
     // A crashed writer's log may end in commits that were never acknowledged, so its baseline rises only when needed.
     const auto bypasses = open.role.bypass_count();
     needs_log_ = term_.writer != open.writer || !missing.empty() || holders_.released_at_shutdown ||
-                 (bypasses > 0 && holders_.bypass_count != bypasses);
+                 holders_.is_restored || (bypasses > 0 && holders_.bypass_count != bypasses);
     if (std::exchange(term_.writer, open.writer) != open.writer) {
       holders_ = {};
     }
     ++term_.number;
-    holders_.released_at_shutdown = false;
+    holders_.released_at_shutdown = holders_.is_restored = false;
     holders_.bypass_count = bypasses;
     holders_.sealed.clear();
     set_count(guaranteed_copies(open.role));
@@ -96,7 +96,8 @@ class Transition {
     const LostMaster writer{term_.writer, review.writer, {}};
     const auto state = observed_state(*review.writer);
     const auto logged = logged_by(state);
-    needs_log_ = !logged.contains(holders_.baseline);  // an operator has accepted that loss
+    // The log lacks a part of the baseline if an operator has accepted that loss.
+    needs_log_ = std::exchange(holders_.is_restored, false) || !logged.contains(holders_.baseline);
     holders_.sealed.clear();
     holders_.bypass_count = holders_.bypass_count.value_or(state.semi_sync.bypass_count());
     set_count(guaranteed_copies(state.semi_sync));

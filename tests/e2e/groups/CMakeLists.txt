@@ -1,3 +1,3 @@
 # Groups whose addresses and members change, and groups that are backed up, restored and refounded.
-orchestrator_add_test(e2e_groups_test LABELS e2e SOURCES disasters_test.cpp membership_test.cpp tokens_test.cpp DEPENDS e2e_harness
-  TIMEOUT 240)
+orchestrator_add_test(e2e_groups_test LABELS e2e SOURCES disasters_test.cpp membership_test.cpp tokens_test.cpp
+  DEPENDS failover_harness TIMEOUT 300)

@@ -4,6 +4,7 @@
 
 #include "fencing/managed_cluster.hpp"
 #include "group_checks.hpp"
+#include "operations/supervised_cluster.hpp"
 #include "sandbox/consul.hpp"
 
 namespace groups {
@@ -76,6 +77,29 @@ TEST_CASE_METHOD(Installation, "A restored group publishes over newer epochs and
   CHECK(fencing::becomes_read_only(servers[0]));
   fail_over(servers[1], servers[2]);
   CHECK(fencing::has_read_only(servers[0], "1"));
+}
+
+TEST_CASE("A restored group promotes no replica under Durability wait until it has read the master") {
+  e2e::SupervisedCluster shop({.servers = 2,
+                               .semi_sync = sandbox::SemiSync::on,
+                               .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
+                              {{"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}},
+                              e2e::SupervisedCluster::Nodes::three);
+  auto& group = shop.group();
+  const auto is_protected = [&] { return e2e::contains(group.client({"status"}).output, "semi-sync  yes"); };
+  REQUIRE(support::wait_until(is_protected, deadline));
+  const auto file = (group[0].directory() / "backup").string();
+  require_done(group.client({"-c", "backup", "--file", file}));
+
+  group.kill_all();
+  shop[0].kill();
+  for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
+  require_done(group.command(2, {"restore", file}));
+  group.start();
+  REQUIRE(logs(shop.server(), "since orchestrator's state was restored"));
+  CHECK_FALSE(shop.is_writable(1));
+  require_done(group.client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
+  CHECK(shop.is_writable(1));
 }
 
 TEST_CASE_METHOD(Installation, "Old members that return together join the refounded node and never act") {

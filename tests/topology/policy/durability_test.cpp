@@ -129,6 +129,41 @@ TEST_CASE_METHOD(Declared, "Only wait makes a failover wait for an unread semi-s
   CHECK(fail_over() == "db2");
 }
 
+TEST_CASE_METHOD(Declared, "A restored term proves nothing until its writer has been read") {
+  const auto stored_by = GENERATE(as<std::string>(), "", "an earlier group");
+  record = decode_cluster_record(encode(record, stored_by), "restored").value();
+  record = decode_cluster_record(encode(record, "restored"), "restored").value();
+  CHECK_THAT(fail_over(), Contains("since orchestrator's state was restored"));
+  CHECK(fail_over({.command = "recover", .accept_data_loss = true}) == "db2");
+
+  fleet["db1"].executed_gtid_set = up_to(12);  // it may have written these alone
+  poll();
+  record = decode_cluster_record(encode(record, "restored"), "restored").value();
+  CHECK_THAT(fail_over(), Contains("lacks commits that may have been acknowledged"));
+  fleet["db2"].executed_gtid_set = up_to(12);
+  CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A dead server whose master now follows it is not taken for a standby") {
+  // db1 was last probed as a replica of db2, and may have been promoted since.
+  fleet = {};
+  fleet.add("db2", "", as_set_up).add("db1", "db2", as_set_up).add("db3", "db1", as_set_up);
+  std::ignore = fleet.build();
+  fleet["db2"].channels = fleet["db3"].channels;
+  fleet["db2"].read_only = fleet["db1"].read_only = true;
+  fleet.check("db1").last_check_valid = false;
+  record.master = key("db2");
+  CHECK_THAT(fail_over(), Contains("the failover waits"));
+  SECTION("the other one takes writes") {
+    fleet["db2"].read_only = false;
+  }
+  SECTION("it was read-only until it failed") {
+    ping(topology_test::now, 10);
+    pings.answered.back().read_only = true;
+  }
+  CHECK(lose_master().lost.standby_of == key("db2"));
+}
+
 TEST_CASE_METHOD(Declared, "A dead replica is not needed once another has all that it could have acknowledged") {
   fleet.check("db3").last_check_valid = false;
   fleet["db1"].semi_sync.master_clients = 1;

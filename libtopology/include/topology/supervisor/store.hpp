@@ -50,6 +50,10 @@ class OperationStore {
   [[nodiscard]] virtual boost::asio::awaitable<bool> still_leads();
   [[nodiscard]] virtual boost::asio::awaitable<Result<void>> yield_leadership();
 
+  // A new text each time the store is restored from a copy that may lack the latest changes; "" if it never was. Under
+  // Durability::wait, what was stored before that proves no failover until the cluster's master has been read.
+  [[nodiscard]] virtual std::string restoration() const { return {}; }
+
   // read() for a question that returns a Result.
   template <class Question>
   [[nodiscard]] boost::asio::awaitable<std::invoke_result_t<Question, StoreView&>> ask(Question question) {
