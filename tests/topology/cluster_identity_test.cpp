@@ -310,6 +310,35 @@ TEST_CASE("An alias stays with a cluster that waits for its failover, and leaves
   CHECK(cluster(fleet.build(), "b1").claimed_alias == "shop");
 }
 
+TEST_CASE("Without a record, an old master loses the alias to servers that have continued its history") {
+  const std::string old_uuid = "00000000-0000-0000-0000-000000000001";
+  const std::string continued = old_uuid + ":1-100,00000000-0000-0000-0000-000000000002:1-50";
+  Fleet fleet;
+  fleet.inputs.alias_of_name = [](const std::string&) { return "shop"; };
+  fleet.add("a1");
+  fleet["a1"].read_only = true;
+  fleet["a1"].executed_gtid_set = old_uuid + ":1-102";
+  REQUIRE(cluster(fleet.build(), "a1").alias == "shop");
+  fleet.add("b1").add("b2", "b1");
+  fleet["b1"].read_only = true;
+  fleet["b1"].executed_gtid_set = fleet["b2"].executed_gtid_set = continued;
+  std::string holder = "b1";
+  SECTION("their master is read-only") {}
+  SECTION("their master is down") {
+    fleet.check("b1").last_check_valid = false;
+  }
+  SECTION("they have another history") {
+    fleet["b1"].executed_gtid_set = fleet["b2"].executed_gtid_set = "00000000-0000-0000-0000-000000000002:1-500";
+    holder = "a1";
+  }
+  SECTION("it has a replica that is down") {
+    fleet.add("a2", "a1").check("a2").last_check_valid = false;
+    holder = "a1";
+  }
+  CHECK(cluster(fleet.build(), holder).alias == "shop");
+  CHECK(cluster(fleet.build(), holder).alias == "shop");
+}
+
 TEST_CASE("The old master that comes back is a rival, whatever gave the alias") {
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db1");

@@ -8,6 +8,7 @@
 
 #include "core/cluster_identity.hpp"
 #include "core/topology_clusters.hpp"
+#include "topology/transaction_set.hpp"
 
 namespace topology {
 namespace {
@@ -61,8 +62,9 @@ std::string wanted_alias(const Cluster& cluster, const std::vector<Node>& nodes,
 
 // What speaks for giving a cluster an alias that several have a claim to, the weightiest first.
 struct AliasMerits {
-  bool keeps = false;     // it had the alias, and anybody in it answers
-  bool replaces = false;  // its master serves, and has replicas
+  bool keeps = false;      // it had the alias, and anybody in it answers
+  bool replaces = false;   // its master serves, and has replicas
+  bool is_current = true;  // see is_outdated()
   bool had = false;
   bool serves = false;
   std::size_t replicas = 0;
@@ -70,8 +72,34 @@ struct AliasMerits {
   auto operator<=>(const AliasMerits&) const = default;
 };
 
-AliasMerits merits_of(const Cluster& cluster, const std::string& alias, const std::vector<Node>& nodes,
-                      const TopologyInputs& inputs) {
+// Of all its servers that answer.
+TransactionSet transactions_of(const Cluster& cluster, const std::vector<Node>& nodes) {
+  TransactionSet all;
+  for (const auto member : cluster.members) {
+    if (const auto& node = nodes[member]; node.observation->check.last_check_valid) {
+      const auto set = TransactionSet::parse(node.instance()->version.flavour, node.instance()->executed_gtid_set);
+      all = set ? all.united(*set) : all;
+    }
+  }
+  return all;
+}
+
+// Its master is read-only, and a rival has continued its history further. That identifies an old master after the state
+// was lost. Ids with a common origin show that the change of master is on record, and the record then decides.
+bool is_outdated(const Cluster& cluster, const std::vector<Cluster*>& claimants, const std::vector<Node>& nodes) {
+  const auto& master = nodes[cluster.root];
+  if (!master.observation->check.last_check_valid || !master.instance()->read_only) {
+    return false;
+  }
+  const auto own = transactions_of(cluster, nodes);
+  return std::ranges::any_of(claimants, [&](const Cluster* rival) {
+    const auto other = have_common_origin(cluster.id, rival->id) ? TransactionSet() : transactions_of(*rival, nodes);
+    return other.count() > own.count() && own.subtracted(other) != own;
+  });
+}
+
+AliasMerits merits_of(const Cluster& cluster, const std::string& alias, const std::vector<Cluster*>& claimants,
+                      const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   AliasMerits merits;
   merits.had =
       remembered(inputs.aliases, cluster.id) == alias || remembered(inputs.alias_overrides, cluster.id) == alias;
@@ -79,10 +107,15 @@ AliasMerits merits_of(const Cluster& cluster, const std::string& alias, const st
   merits.serves = standing_of(nodes, cluster.root) == Standing::serving;
   merits.replicas = count_living_replicas(nodes, cluster);
   merits.replaces = merits.serves && merits.replicas > 0;
+  // A master whose replicas are only down does not lose its alias to a copy that has been written to.
+  merits.is_current = (merits.had && cluster.members.size() > 1) || !is_outdated(cluster, claimants, nodes);
   return merits;
 }
 
 std::string reason_for(const AliasMerits& winner, const AliasMerits& next) {
+  if (!winner.keeps && winner.is_current && !next.is_current) {
+    return "it has transactions that the other one lacks";
+  }
   if (winner.keeps != next.keeps || winner.had != next.had) {
     return winner.had ? "its cluster had the alias before" : "the cluster that had the alias before is gone";
   }
@@ -99,7 +132,8 @@ void settle_claims(const std::string& alias, const std::vector<Cluster*>& claima
   std::vector<std::pair<AliasMerits, Cluster*>> ranking;
   ranking.reserve(claimants.size());
   for (auto* claimant : claimants) {
-    ranking.emplace_back(claimants.size() > 1 ? merits_of(*claimant, alias, nodes, inputs) : AliasMerits(), claimant);
+    ranking.emplace_back(claimants.size() > 1 ? merits_of(*claimant, alias, claimants, nodes, inputs) : AliasMerits(),
+                         claimant);
   }
   std::stable_sort(ranking.begin(), ranking.end(),
                    [](const auto& left, const auto& right) { return left.first > right.first; });
