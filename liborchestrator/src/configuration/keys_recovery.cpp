@@ -75,7 +75,9 @@ constexpr Key recovery_keys[] = {
     recovery<&R::recovery_block>(
         "RecoveryPeriodBlockSeconds",
         "Time after a recovery within which the cluster is not recovered again. Unless this key is given, a lossless "
-        "recovery under Durability wait stops blocking when the cluster is whole, up to three times in an hour."),
+        "recovery under Durability wait or lose stops blocking when the new master has a semi-sync replica, up to "
+        "three "
+        "times in an hour."),
     recovery<&R::ignore_hostname_filters>("RecoveryIgnoreHostnameFilters", "Hosts that are never analysed."),
     recovery<&R::master_cluster_filters>(
         "RecoverMasterClusterFilters",

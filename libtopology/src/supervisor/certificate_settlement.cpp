@@ -105,6 +105,9 @@ void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions lo
     if (is_first_reading && ended.restart != Restart::none && !certificate.successor_set.contains(ended.transactions)) {
       restarted_with_extra_ = login;
     }
+    if (is_first_reading) {
+      certificate.was_shut_down = ended.restart != Restart::none && master.was_shut_down;
+    }
     certificate = settle(std::move(certificate), ended);
     // A replica that the failover could not reach may have returned on the old master's side of a partition.
     if (is_first_reading && !certificate.successor_set.contains(master.completed)) {

@@ -34,6 +34,7 @@ struct FencedMaster {
   bool had_left_semi_sync = false;                    // when it was reached, and was writable
   std::optional<std::uint64_t> bypass_count{};        // when it was reached; the fence itself raises it
   TransactionSet completed{};  // when it was reached, as far as that is known: without the commits that waited
+  bool was_shut_down = false;  // see has_started_after_shutdown()
 };
 
 // Whether it has restarted since its last ping, and what it can have acknowledged then.  `started` is

@@ -69,4 +69,18 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_crashed_log(mysql::Se
   co_return std::nullopt;
 }
 
+boost::asio::awaitable<bool> has_started_after_shutdown(mysql::ServerControl& server, mysql::Deadline deadline) {
+  constexpr std::uint64_t stop_event_bytes = binlog::header_bytes + binlog::checksum_bytes;
+  const std::string listing = "SHOW BINARY LOGS";
+  const auto files = co_await server.select(listing, listing, deadline);
+  if (!files || files->size() < 2) {
+    co_return false;
+  }
+  const auto file = files->row(files->size() - 2);
+  const auto size = file.number<std::uint64_t>("File_size").value_or(stop_event_bytes);
+  const mysql::LogRange end{{std::string(file.text("Log_name")), size - stop_event_bytes}, "", 1};
+  const auto last = co_await server.read_log_events(end, deadline);
+  co_return last && !last->empty() && last->front().type == "Stop";
+}
+
 }  // namespace topology::supervisor

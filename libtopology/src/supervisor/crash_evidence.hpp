@@ -15,4 +15,8 @@ namespace topology::supervisor {
                                                                                      mysql::ConnectOptions login,
                                                                                      mysql::Deadline deadline);
 
+// The binary log before the present one ends with a Stop event. False after an error.
+[[nodiscard]] boost::asio::awaitable<bool> has_started_after_shutdown(mysql::ServerControl& server,
+                                                                      mysql::Deadline deadline);
+
 }  // namespace topology::supervisor

@@ -12,7 +12,7 @@ orchestrator_add_test(e2e_rewind_test LABELS e2e SOURCES supervised_rewind_test.
 orchestrator_add_test(e2e_restored_copy_test LABELS e2e SOURCES restored_copy_test.cpp DEPENDS failover_harness
   TIMEOUT 300)
 orchestrator_add_test(e2e_recovery_block_test LABELS e2e SOURCES recovery_block_test.cpp DEPENDS failover_harness
-  TIMEOUT 300)
+  TIMEOUT 400)
 orchestrator_add_test(e2e_write_alone_test LABELS e2e SOURCES write_alone_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_extra_commits_test LABELS e2e SOURCES extra_commits_test.cpp DEPENDS failover_harness
   TIMEOUT 300)

@@ -7,6 +7,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+enum class Failure { crash, shutdown };
+
 struct Shop : e2e::SupervisedCluster {
   explicit Shop(const std::string& entry)
       : SupervisedCluster({.servers = 2,
@@ -23,17 +25,17 @@ struct Shop : e2e::SupervisedCluster {
   }
 
   // A replica that has only just started proves nothing.
-  void crash_master() {
+  void fail_master(Failure failure) {
     auto& replica = (*this)[1 - master];
     REQUIRE(support::wait_until([&] { return cluster().waits_for_replicas(master); }, 40s));
     (*this)[master].execute("INSERT INTO app.written VALUES (" + std::to_string(++rows) + ")");
     const auto uptime = [&] { return std::stoi(replica.query("SHOW GLOBAL STATUS LIKE 'Uptime'").text("Value")); };
     REQUIRE(support::wait_until([&, then = uptime()] { return uptime() > then + 3; }, 30s));
-    (*this)[master].kill();
+    failure == Failure::crash ? (*this)[master].kill() : (*this)[master].stop();
   }
 
-  void fail_over_and_rejoin() {
-    crash_master();
+  void fail_over_and_rejoin(Failure failure = Failure::crash) {
+    fail_master(failure);
     REQUIRE(publishes(1 - master));
     REQUIRE(says({"status"}, "is not acknowledged"));
     cluster().set_role_at_start(master, e2e::DatabaseCluster::Role::replica);
@@ -42,7 +44,7 @@ struct Shop : e2e::SupervisedCluster {
   }
 
   void check_blocked() {
-    crash_master();
+    fail_master(Failure::crash);
     CHECK(says({"api", "blocked-recoveries"}, "BlockingRecoveryId"));
     CHECK_FALSE(is_writable(1 - master));
   }
@@ -51,10 +53,10 @@ struct Shop : e2e::SupervisedCluster {
   int rows = 0;
 };
 
-TEST_CASE("three lossless recoveries in an hour stop blocking when the cluster is whole") {
+TEST_CASE("three lossless recoveries in an hour stop blocking, and any number after clean shutdowns") {
   Shop shop(R"("Durability": "wait")");
-  for (int turn = 0; turn < 3; ++turn) {
-    shop.fail_over_and_rejoin();
+  for (const auto failure : {Failure::shutdown, Failure::crash, Failure::crash, Failure::crash, Failure::shutdown}) {
+    shop.fail_over_and_rejoin(failure);
     REQUIRE(shop.says({"status"}, "semi-sync  yes"));
     REQUIRE(shop.server().stop() == 0);
     shop.server().start();
@@ -63,9 +65,17 @@ TEST_CASE("three lossless recoveries in an hour stop blocking when the cluster i
   shop.check_blocked();
 }
 
-TEST_CASE("a lossless recovery keeps blocking with an explicit period, or without Durability wait") {
+TEST_CASE("a lossless recovery of a pair stops blocking under Durability lose") {
+  Shop shop(R"("Durability": "lose")");
+  shop.fail_over_and_rejoin(Failure::shutdown);
+  REQUIRE(shop.says({"status"}, "semi-sync  yes"));
+  shop.fail_master(Failure::crash);
+  CHECK(shop.publishes(0));
+}
+
+TEST_CASE("a lossless recovery keeps blocking with an explicit period, or without a declared durability") {
   Shop shop(GENERATE(as<std::string>(), R"("Durability": "wait", "RecoveryPeriodBlockSeconds": 3600)",
-                     R"("Durability": "lose")"));
+                     R"("RestoreSettingsAfterRecovery": true)"));
   shop.fail_over_and_rejoin();
   shop.check_blocked();
 }

@@ -219,8 +219,9 @@ void Deployment::acknowledge_blocking() const {
     if (listed.empty()) break;
     recoveries.insert(recoveries.end(), listed.begin(), listed.end());
   }
-  const auto automatic = std::ranges::count_if(
-      recoveries, [](const auto& each) { return each.at("AcknowledgedComment").as_string().ends_with("whole again"); });
+  const auto automatic = std::ranges::count_if(recoveries, [](const auto& each) {
+    return each.at("AcknowledgedComment").as_string().starts_with("nothing was lost");
+  });
   const bool is_upgraded = std::ranges::count(node_programs_, program("orchestrator")) == std::ssize(node_programs_);
   for (const auto& each : recoveries) {
     const auto* const certificate = each.as_object().if_contains("Certificate");

@@ -60,8 +60,9 @@ struct SupervisorPolicy {
     return std::vector<std::string>();
   };
   bool clones_mysql = false;  // the hooks of a rebuild are for MariaDB only
-  // Under Durability::wait, so many lossless recoveries of a cluster in an hour are acknowledged when it is whole
-  // again, which ends recovery_block. Not for a cluster that has a recovery_block of its own.
+  // In a cluster that declares its durability, so many lossless recoveries in an hour are acknowledged once the
+  // successor has a semi-sync replica, which ends recovery_block. Those after a clean shutdown do not count. Not for a
+  // cluster that has a recovery_block of its own.
   int max_automatic_acknowledgements = 0;
   // Like `rebuilds`, but permits no copy (AutoRebuild is "rewind").
   std::function<bool(const Cluster&)> rewinds = [](const Cluster&) { return false; };
