@@ -135,6 +135,41 @@ lose_master_and_replica() {
   make_db1_the_master
 }
 
+has_status() { [[ $(sql "$1" "SHOW GLOBAL STATUS LIKE '$2'" | cut -f2) == "$3" ]]; }
+
+has_same_position() { [[ $(sql "$1" 'SELECT @@gtid_binlog_pos') == "$(sql "$2" 'SELECT @@gtid_binlog_pos')" ]]; }
+
+# The next commit waits for a replica, and completes.
+commits_with_semi_sync() {
+  local before
+  before=$(sql db1 "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_yes_tx'" | cut -f2)
+  sql db1 'INSERT shop.notes VALUES ()' &
+  await has_status db1 Rpl_semi_sync_master_yes_tx $((before + 1))
+}
+
+restart_servers_without_leader() {
+  local page=how-to/outage.md restore='Restore commits without a leader' host client
+  sql db1 'CREATE TABLE shop.notes (id INT AUTO_INCREMENT PRIMARY KEY)'
+  crash orc1 orc2 orc3
+  for host in db2 db3; do crash $host && start_server $host; done
+  sql db1 'INSERT shop.notes VALUES ()' &
+  client=$!
+  await has_status db1 Rpl_semi_sync_master_wait_sessions 1
+  for host in db2 db3; do follow_sql $host $page "$restore"; done
+  await has_same_position db1 db2
+  follow_sql db1 $page "$restore" 2
+  await has_ended $client
+  commits_with_semi_sync
+
+  crash db1
+  start_server db1
+  follow_sql db1 $page 'Make a restarted master writable without a leader'
+  for host in db2 db3; do follow_sql $host $page "$restore"; done
+  commits_with_semi_sync
+  for host in orc1 orc2 orc3; do start_node $host; done
+  await_ready
+}
+
 lose_nodes() {
   local page=how-to/maintain.md node
   follow $page 'Back up'
@@ -172,6 +207,7 @@ do_routine_work
 break_replication
 lose_master_during_pause
 lose_master_and_replica
+restart_servers_without_leader
 lose_nodes
 follow how-to/routine.md 'Prefer a successor'
 rebuild_and_retire

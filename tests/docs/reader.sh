@@ -17,13 +17,14 @@ is_shown() {
   [[ $(normalize <<<"$1") == $pattern ]]
 }
 
-# block PAGE HEADING NUMBER sh|text: the section's sh block of that number, or the text block that directly follows it.
+# block PAGE HEADING NUMBER sh|sql|text: the section's block of that kind and number, or the text block that directly
+# follows the sh block.
 block() {
   awk -v heading="$2" -v number="$3" -v wanted="$4" '
     /^```/ {
       inside = !inside
       if (inside) kind = substr($0, 4)
-      if (inside && kind == "sh") selected = in_section && ++count == number
+      if (inside && kind == (wanted == "sql" ? "sql" : "sh")) selected = in_section && ++count == number
       next
     }
     inside { if (selected && kind == wanted) print; next }
@@ -53,4 +54,12 @@ follow() {
 observe() {
   echo "$SECONDS s: $*"
   await attempt "$1" "$2" "${3:-1}" "${4:-0}"
+}
+
+# follow_sql SERVER PAGE HEADING [NUMBER]
+follow_sql() {
+  local statements
+  echo "$SECONDS s: $*"
+  statements=$(block "$2" "$3" "${4:-1}" sql)
+  [[ -n $statements ]] && sql "$1" "$statements"
 }

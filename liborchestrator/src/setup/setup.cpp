@@ -56,6 +56,17 @@ std::string describe_servers(const Cluster& cluster, const Options& options) {
   return text;
 }
 
+std::string describe_life_without_leader(const SettingsPlan& plan) {
+  if (plan.durability != "wait") {
+    return {};
+  }
+  return "While orchestrator is down, a restarted master stays read-only, and a restarted replica does not "
+         "acknowledge, "
+         "so writes stop once all replicas have restarted. The outage runbook has the SQL for both cases. The "
+         "alternative is to enable the semi-sync replica role in the option files; a failover may then lose commits "
+         "that a restarted replica acknowledged before a leader recorded it.\n";
+}
+
 std::string describe_clone_limits(Cluster& cluster) {
   const auto obstacle = find_clone_obstacle(cluster);
   return obstacle.empty() ? "" : ".\nA rebuild will be refused: " + obstacle;
@@ -169,10 +180,11 @@ class ProtectCluster final : public Plan::Work {
          {files_.steps, *accounts, *gtids, plan_channels(cluster, options, found->accounts), settings->steps}) {
       add(part);
     }
-    return Plan{fmt::format("{}\nSemi-sync: {}.\n\nRebuild: {}.\n{}{}", describe_servers(cluster, options),
-                            settings->semi_sync, describe_rebuild(cluster, options), describe_enrollment(),
-                            describe_option_files(cluster, *settings)),
-                shown_steps(), settings->option_lines, nullptr};
+    return Plan{
+        fmt::format("{}\nSemi-sync: {}.\n{}\nRebuild: {}.\n{}{}", describe_servers(cluster, options),
+                    settings->semi_sync, describe_life_without_leader(*settings), describe_rebuild(cluster, options),
+                    describe_enrollment(), describe_option_files(cluster, *settings)),
+        shown_steps(), settings->option_lines, nullptr};
   }
 
   Result<void> finish() override {
