@@ -10,6 +10,12 @@ namespace simulation {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+const std::vector<Host> nodes{first_node, first_node + 1, first_node + 2};
+
+}  // namespace
+
 std::optional<Host> Faults::find_host(const std::string& target) const {
   const auto count = world_.servers.size();
   if (target == "L") return group_.last_leader();
@@ -35,8 +41,9 @@ void Faults::set_state(Host host, HostState state) {
 
 void Faults::start(Host host) {
   if (world_.state(host) == HostState::frozen) set_state(host, HostState::running);
-  if (world_.state(host) == HostState::running || starting_.contains(host)) return;
-  set_state(host, HostState::down);
+  const bool is_ending = host < first_node && world_.servers[host].process && world_.servers[host].process->ends_at;
+  if ((world_.state(host) == HostState::running && !is_ending) || starting_.contains(host)) return;
+  if (!is_ending) set_state(host, HostState::down);
   starting_[host] = world_.now + (host < first_node ? 2500ms : 1500ms);
 }
 
@@ -58,6 +65,9 @@ bool Faults::change_hosts(const std::string& verb, const Hosts& hosts) {
       set_state(host, HostState::down);
     } else if (verb == "power" || verb == "blackout") {
       set_state(host, HostState::without_power);
+    } else if (verb == "shut-down") {
+      if (world_.state(host) == HostState::running) judge_.note_shutdown(host);
+      world_.shut_down(host);
     } else if (verb == "freeze") {
       if (world_.state(host) == HostState::running) set_state(host, HostState::frozen);
     } else if (verb == "start" || verb == "start-all") {
@@ -69,6 +79,14 @@ bool Faults::change_hosts(const std::string& verb, const Hosts& hosts) {
   return true;
 }
 
+void Faults::restore() {
+  if (!group_.has_backup()) return;
+  change_hosts("kill", nodes);
+  group_.restore();
+  judge_.note_restore();
+  change_hosts("start", nodes);
+}
+
 bool Faults::disturb(const std::string& verb, const Hosts& hosts) {
   if (verb == "isolate" || verb == "cut") {
     for (const auto other : verb == "cut" ? hosts : all_hosts()) {
@@ -76,12 +94,19 @@ bool Faults::disturb(const std::string& verb, const Hosts& hosts) {
     }
   } else if (verb == "heal") {
     world_.heal_links();
+  } else if (verb == "stop-nodes" || verb == "start-nodes") {
+    change_hosts(verb == "stop-nodes" ? "kill" : "start", nodes);
   } else if (verb == "election") {
     group_.transfer_leadership();
   } else if (verb == "pause") {
     group_.pauses[judge_.cluster()] = {"dba", "work", topology::supervisor::stored_now() + 4h};
   } else if (verb == "resume") {
     group_.pauses.clear();
+  } else if (verb == "backup") {
+    group_.back_up();
+    judge_.note_backup();
+  } else if (verb == "restore") {
+    restore();
   } else if (verb == "lag") {
     world_.servers[hosts.front()].applier_lag = 5s;
   } else if (verb == "slow-store") {
@@ -104,6 +129,38 @@ void Faults::execute_on(Host server, const std::string& statements) {
   world_.serve(*session);
 }
 
+// The operator is careful: nothing else is changing the servers, the master has ended or is made a replica, and the
+// successor has everything and gets a semi-sync replica.
+void Faults::promote_by_sql(Host server) {
+  const auto master = judge_.writer();
+  const auto& rows = world_.servers[server].rows;
+  std::vector<Host> followers;
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto& each = world_.servers[host];
+    if (host != server && world_.state(host) == HostState::running && !each.process->ends_at &&
+        world_.reaches(host, server) && each.process->waiting.empty() && (received_rows(each) & ~rows).none()) {
+      followers.push_back(host);
+    }
+  }
+  const bool is_revoked = world_.state(master) == HostState::down || std::ranges::count(followers, master) > 0;
+  const auto& channel = world_.servers[server].channel;
+  if (followers.empty() || !is_revoked || !channel || channel->source != master || !channel->relay_log.empty() ||
+      world_.contact(server, master) == Contact::silent || !judge_.has_all_commits(server) || judge_.is_changing())
+    return;
+  const auto* const source = world_.is_mariadb() ? "master" : "source";
+  judge_.note_promotion_by_sql(server);
+  execute_on(master, fmt::format("SET GLOBAL read_only = 1; SET GLOBAL rpl_semi_sync_{}_enabled = 0", source));
+  execute_on(server, fmt::format("STOP REPLICA; RESET REPLICA ALL; SET GLOBAL rpl_semi_sync_{}_enabled = 1; "
+                                 "SET GLOBAL read_only = 0",
+                                 source));
+  for (const auto host : followers) {
+    execute_on(host, fmt::format("STOP REPLICA; SET GLOBAL rpl_semi_sync_{}_enabled = 1; "
+                                 "CHANGE MASTER TO MASTER_HOST = '{}'{}; START REPLICA",
+                                 world_.is_mariadb() ? "slave" : "replica", name_of(server),
+                                 host == master && world_.is_mariadb() ? ", MASTER_DEMOTE_TO_SLAVE = 1" : ""));
+  }
+}
+
 bool Faults::run_operators_sql(const std::string& verb, Host server) {
   const auto& own = world_.servers[server];
   const bool is_running = world_.state(server) == HostState::running;
@@ -114,7 +171,7 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
                                    world_.is_mariadb() ? "master" : "source"));
   } else if (verb == "delete-relay-log") {
     if (!is_running || !own.channel || !own.channel->receiver) return true;
-    judge_.note_relay_log_deletion(server);
+    judge_.note_relay_log_deletion();
     execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
   } else if (verb == "relax-flush") {
     if (!is_running || !own.is_writable()) return true;
@@ -123,8 +180,16 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
   } else if (verb == "stop-applier") {
     // MariaDB deletes the relay log if this comes between the detector's STOP and START of the receiver.
     if (is_running && world_.is_mariadb() && own.channel && !world_.reaches(server, own.channel->source))
-      judge_.note_relay_log_deletion(server);
+      judge_.note_relay_log_deletion();
     execute_on(server, "STOP REPLICA SQL_THREAD");
+  } else if (verb == "promote") {
+    promote_by_sql(server);
+  } else if (verb == "allow-writes") {
+    if (!is_running || server != judge_.writer() || own.is_writable() || own.channel || own.has_crashed_unflushed ||
+        judge_.is_changing())
+      return true;
+    judge_.note_opening_by_sql(server);
+    execute_on(server, "SET GLOBAL read_only = 0");
   } else if (verb == "start-receiver") {
     execute_on(server, "START REPLICA IO_THREAD");
   } else {
@@ -153,17 +218,20 @@ void Faults::cause(const Action& action) {
     text += " " + name_of(*host);
   }
   trace_(text);
+  caused_at_ = world_.now;
+  has_operator_acted_ = has_operator_acted_ || verb == "restore";
   if (change_hosts(verb, hosts) || disturb(verb, hosts)) return;
-  has_operator_acted_ = has_operator_acted_ || !verb.ends_with("downtime");
+  has_operator_acted_ = has_operator_acted_ || !(verb.ends_with("downtime") || verb.starts_with("ack-"));
   if (verb.starts_with("stop-")) stopped_replicas_.insert(hosts.front());
   if (hosts.empty() || !run_operators_sql(verb, hosts.front())) run_command(verb, hosts);
 }
 
 void Faults::end_holds() {
   if (!group_.pauses.empty()) cause({"resume"});
+  if (judge_.may_be_blocked()) cause({"ack-all-recoveries"});
   for (Host host = 0; host < world_.servers.size(); ++host) {
     // undrain asks for the end of a downtime that has replaced its own.
-    const auto annotations = group_.store->annotations();
+    const auto annotations = group_.store.annotations();
     const auto* const downtime = downtime_of(*annotations, key_of(host), topology::supervisor::stored_now());
     const bool undrains = judge_.is_drained(host) && (downtime == nullptr || downtime->reason != "work");
     if (judge_.is_held(host)) cause({undrains ? "undrain" : "end-downtime", {std::to_string(host + 1)}});

@@ -15,11 +15,12 @@ class Faults {
   void cause(const Action& action);
   // Ends all faults, and undoes the operator's own statements.
   void heal();
-  // Resumes the cluster, and ends the downtimes and drains if a node leads.
+  // Resumes the cluster, and ends the downtimes, drains and a justified block if a node leads.
   void end_holds();
   // Completes the starts of processes. Call it with World::advance().
   void advance();
   [[nodiscard]] bool has_operator_acted() const { return has_operator_acted_; }
+  [[nodiscard]] Time last_caused_at() const { return caused_at_; }
 
  private:
   using Hosts = std::vector<Host>;
@@ -31,6 +32,8 @@ class Faults {
   bool disturb(const std::string& verb, const Hosts& hosts);
   bool run_operators_sql(const std::string& verb, Host server);
   void run_command(const std::string& verb, const Hosts& hosts);
+  void restore();
+  void promote_by_sql(Host server);
   void set_state(Host host, HostState state);
   void start(Host host);
   void execute_on(Host server, const std::string& statements);
@@ -41,6 +44,7 @@ class Faults {
   std::function<void(const std::string&)> trace_;
   std::map<Host, Time> starting_;
   std::set<Host> stopped_replicas_;
+  Time caused_at_{};
   bool has_operator_acted_ = false;
 };
 

@@ -16,16 +16,15 @@ using topology::VoterView;
 
 namespace {
 
-// The keys of `orchestrator setup`, without the block after a recovery and without rebuilds.
-orchestrator::Configuration configuration_of_setup(std::chrono::seconds write_alone_after) {
-  const auto* const text = R"({
+// The keys of `orchestrator setup`, without rebuilds.
+orchestrator::Configuration configuration_of_setup(const WorldOptions& world, std::chrono::seconds write_alone_after) {
+  std::string text = R"({
     "MySQLTopologyUser": "orchestrator", "MySQLTopologyPassword": "simulated",
     "ReplicationUser": "orchestrator_repl", "ReplicationPassword": "simulated",
-    "ClusterNameToAlias": {".": "shop"},
-    "RecoverMasterClusterFilters": ["alias=shop"], "RecoverIntermediateMasterClusterFilters": ["alias=shop"],
-    "RestoreSettingsAfterRecovery": false, "RecoveryPeriodBlockSeconds": 0,
-    "Clusters": [{"Match": "alias=shop", "Durability": "wait", "RecoverNonWriteableMaster": true,
-                  "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true}]})";
+    "ClusterNameToAlias": {".": "shop"}, "RestoreSettingsAfterRecovery": false,
+    "Clusters": [{"Match": "alias=shop", "Protect": true, "RecoverNonWriteableMaster": true,
+                  "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true, "Durability": )";
+  text += world.has_timeout ? R"("lose"}]})" : R"("wait"}]})";
   auto loaded =
       orchestrator::load_configuration({.paths = {}, .text = text}, [](std::string_view) { return std::nullopt; });
   if (!loaded.configuration) throw std::logic_error(orchestrator::report_of(loaded));
@@ -46,7 +45,9 @@ topology::InstanceKey key_of(Host server) {
 }
 
 Group::Group(World& its_world, std::chrono::seconds write_alone_after, GroupEvents its_events)
-    : world(its_world), events(std::move(its_events)), configuration(configuration_of_setup(write_alone_after)) {
+    : world(its_world),
+      events(std::move(its_events)),
+      configuration(configuration_of_setup(world.options, write_alone_after)) {
   for (Host node = first_node; node < host_count; ++node) follow_state(node);
   elect(first_node);
 }
@@ -66,6 +67,16 @@ void Group::follow_state(Host node) {
                          std::bind_front(&Group::ask_voters, this, node),
                          [this, node](auto, const auto&, const std::string& text) { events.on_log(node, text); });
   }
+}
+
+void Group::back_up() {
+  backup_ = {store, pauses, stored_topology};
+}
+
+void Group::restore() {
+  std::tie(store, pauses, stored_topology) = backup_.value();
+  ++topology_version;
+  restoration = "group " + std::to_string(term_);
 }
 
 Time Group::run() {

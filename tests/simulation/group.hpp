@@ -3,9 +3,9 @@
 
 #include "configuration/configuration.hpp"
 #include "node_process.hpp"
+#include "supervisor/memory_store.hpp"
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
-#include "topology/supervisor/store.hpp"
 
 namespace simulation {
 
@@ -31,6 +31,8 @@ struct GroupEvents {
 
 class Group {
  public:
+  using Pauses = std::map<std::string, topology::supervisor::Annotations::Pause>;
+
   Group(World& its_world, std::chrono::seconds write_alone_after, GroupEvents its_events);
 
   // Runs the nodes that have work, and returns when the next one will.
@@ -41,6 +43,10 @@ class Group {
   void follow_state(Host node);
   // To the next voter that can lead.
   void transfer_leadership();
+  void back_up();
+  [[nodiscard]] bool has_backup() const { return backup_.has_value(); }
+  // Returns the state to the backup. No node is running.
+  void restore();
 
   // Null unless its writes can be committed.
   [[nodiscard]] Voter* leading_voter() const;
@@ -51,10 +57,12 @@ class Group {
   World& world;
   GroupEvents events;
   orchestrator::Configuration configuration;
-  std::unique_ptr<topology::supervisor::OperationStore> store = topology::supervisor::make_memory_store();
-  std::map<std::string, topology::supervisor::Annotations::Pause> pauses;  // the memory store has none
+  topology::supervisor::MemoryStore store;
+  std::string restoration;  // see OperationStore
+  Pauses pauses;            // the memory store has none
   topology::DiscoveryMemory stored_topology;
   std::size_t topology_version = 0;
+  topology::InstanceKey published;  // as the cluster's master
   Time store_delay{2};
   Time publication_delay{5};
   bool loses_next_answer = false;
@@ -70,6 +78,7 @@ class Group {
 
   std::deque<Voter> processes_;  // also the killed ones
   std::array<Voter*, host_count - first_node> voters_{};
+  std::optional<std::tuple<topology::supervisor::MemoryStore, Pauses, topology::DiscoveryMemory>> backup_;
   Host leader_ = first_node;
   std::uint64_t term_ = 0;
   Time elected_at_{};

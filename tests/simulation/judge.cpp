@@ -3,14 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "topology/recovery/certificate_json.hpp"
 #include "world/text.hpp"
 
 namespace simulation {
 
 using namespace std::chrono_literals;
-
-namespace {
 
 Rows received_rows(const Server& server) {
   auto rows = server.rows;
@@ -19,8 +16,6 @@ Rows received_rows(const Server& server) {
   }
   return rows;
 }
-
-}  // namespace
 
 bool Judge::is_readable(Host server) const {
   return group_.leading_voter() != nullptr && world_.reaches(group_.last_leader(), server);
@@ -87,8 +82,10 @@ void Judge::advance() {
     if (!is_readable(host)) unreadable_at_[host] = world_.now;
     if (is_readable(host) || !is_readable(writer_)) readable_at_[host] = world_.now;
   }
+  if (group_.leading_voter() != nullptr) led_at_ = world_.now;
+  if (!is_writer_working()) disturbed_at_ = world_.now;
   for (auto& each : exceptions_) {  // a crash deletes the evidence
-    if (!world_.servers[each.writer].process) each.noticed_at = Time::max();
+    if (!world_.servers[each.writer].process) each.noticed_at = watched_time_ + time_to_notice;
   }
   // A fence releases the waiting commits, and a ping cannot tell whether their clients were still there.
   const auto bypassed = master.process ? master.process->bypassed_commits : 0;
@@ -96,6 +93,9 @@ void Judge::advance() {
   if (!master.is_writable()) return;
   if (master.process->settings.semi_sync_source == 0) unprotected_at_ = committing_time_;
   if (!is_readable(writer_)) return;
+  const bool has_acker =
+      master.process->waits_for_replicas() && std::ranges::any_of(master.process->dumps, &Dump::is_semi_sync);
+  without_acker_at_ = has_acker ? without_acker_at_ : watched_time_;
   watched_time_ += World::step;
   // A new leader first has to find out which servers are silent. A hold keeps it from ending their sessions.
   if (are_ackers_readable && group_.pauses.empty() && !downtimed_at_.contains(writer_) &&
@@ -103,26 +103,6 @@ void Judge::advance() {
     committing_time_ += World::step;
   std::erase_if(exceptions_,
                 [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
-}
-
-// ---- Safety ---------------------------------------------------------------------------------------------------------
-
-void Judge::note_bypass(Host server) {
-  Rows rows;
-  for (const auto& commit : world_.servers[server].process->waiting) rows.set(commit.transaction.row);
-  exceptions_.push_back({"unseen-bypass", rows, server, watched_time_ + 1s});
-  unprotected_at_ = committing_time_;
-}
-
-void Judge::note_relaxed_flush(Host server) {
-  exceptions_.push_back({"unseen-relaxed-flush", ~acknowledged_, server, watched_time_ + 3s});
-}
-
-void Judge::note_relay_log_deletion(Host server) {
-  const auto& replica = world_.servers[server];
-  exceptions_.push_back(
-      {"unseen-relay-log-deletion", received_rows(replica) & ~replica.rows, writer_, watched_time_ + 2s});
-  unprotected_at_ = committing_time_;
 }
 
 // A failover waits for a replica that is listed with a former process, unless it is sealed.
@@ -147,9 +127,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
   std::string text;
   for (const auto& command : commands) {
     check_holds(command);
-    if (const auto* update = std::get_if<topology::supervisor::UpdateRecovery>(&command)) {
-      recoveries_[update->recovery.uid] = update->recovery;
-    }
+    note_recovery(command);
     const auto* const save = std::get_if<topology::supervisor::SaveClusterRecord>(&command);
     if (save == nullptr || save->text.empty()) continue;
     const auto earlier = record_ ? record_->term() : topology::recovery::WriteTerm();
@@ -157,8 +135,13 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     if (record_ && save->cluster_id != cluster_ && !record.has_term()) continue;  // the notes on a server that has left
     cluster_ = save->cluster_id;
     record_ = std::move(record);
-    if (record_->has_term() && record_->last_writer() != earlier.writer) {
+    const bool names_writer = record_->last_writer() == key_of(writer_);
+    const bool is_adoption = is_record_outdated_ && names_writer;
+    is_record_outdated_ = is_record_outdated_ && (!names_writer || record_->holders.is_restored);
+    if (record_->has_term() && record_->last_writer() != earlier.writer && !is_adoption) {
+      is_record_outdated_ = false;
       check_proof();
+      check_reason_for_failover();
       predecessor_ = std::exchange(writer_, server_at(record_->last_writer().hostname));
       chosen_at_ = world_.now;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
@@ -191,34 +174,37 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
   return text;
 }
 
-void Judge::report_loss(Host server, Rows missing, std::size_t new_row) {
-  has_lost_commits_ = true;
-  const auto details = fmt::format("{} commits without {} acknowledged rows", name_of(server), missing.count());
-  for (const auto& each : exceptions_) {
-    missing &= ~each.rows;
-    if (missing.none() || (server != writer_ && each.rows.test(new_row)))
-      return report_("exception:" + each.name, details);
-  }
-  report_("lost-commit", details);
+void Judge::note_backup() {
+  backup_ = {cluster_, record_, recoveries_, acknowledgements_, notes_, downtimed_at_};
 }
 
-void Judge::committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
-  commits_.push_back({transaction, world_.now});
-  acknowledged_.set(transaction.row);
-  // An acknowledgement that was on its way may reach an old master, whose successor has that commit.
-  if (server != writer_ && world_.servers[writer_].rows.test(transaction.row)) return;
-  check_record(server, replicas);
-  const auto missing = acknowledged_ & ~world_.servers[server].rows;
-  if (missing.any() && !has_lost_commits_) report_loss(server, missing, transaction.row);
+void Judge::note_restore() {
+  std::tie(cluster_, record_, recoveries_, acknowledgements_, notes_, downtimed_at_) = backup_;
+  is_record_outdated_ = was_restored_ = true;
+}
+
+void Judge::note_promotion_by_sql(Host server) {
+  predecessor_ = std::exchange(writer_, server);
+  inherited_ = world_.servers[server].rows;
+  openings_.emplace_back(server, world_.now);
+  unread_ackers_.clear();
+  is_record_outdated_ = true;
 }
 
 void Judge::made_writable(Host server) {
   // A frozen successor may execute the statement after it has been replaced. check_record() judges any commit of it.
   if (record_ && record_->has_term() && record_->last_writer() != key_of(server)) return;
+  if (may_lose() && server != writer_) {
+    check_reason_for_failover();
+    give_up_unreachable_commits(server);
+    without_acker_at_ = watched_time_;
+  }
   writer_ = server;
   const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);
-  if (world_.servers[server].process->settings.semi_sync_source != 0) return;
+  if (world_.servers[server].process->settings.semi_sync_source != 0 || may_lose() ||
+      std::exchange(is_opened_by_sql_, false))
+    return;
   // The undo of a switchover lets a sole survivor continue as it was.
   const std::pair opening{record_ ? record_->term_number : 0, world_.servers[server].process->started};
   if (std::exchange(opened_alone_, opening) == opening && record_ && record_->holders.wait_count == 0) return;
@@ -233,89 +219,6 @@ void Judge::made_writable(Host server) {
               fmt::format("{} is made writable without semi-sync, beside {}", name_of(server), name_of(host)));
     }
   }
-}
-
-void Judge::check_certificates() {
-  const auto now = start_of_run + world_.now;
-  for (const auto& [uid, recovery] : recoveries_) {
-    const auto stored = topology::recovery::read_certificate(recovery.certificate);
-    const auto certificate = stored ? certificate_at(*stored, now) : topology::recovery::Certificate();
-    if (certificate.verdict != topology::recovery::CertificateVerdict::lossless || certificate.provisional_until)
-      continue;
-    const auto master = server_at(certificate.master.hostname);
-    const auto returned = std::ranges::find_if(openings_, [&](const auto& each) {
-      return each.first == master && start_of_run + each.second > recovery.started_at;
-    });
-    const auto last = std::find_if(commits_.rbegin(), commits_.rend(), [&](const Commit& each) {
-      const auto excuses = [&](const Exception& limit) { return limit.rows.test(each.transaction.row); };
-      return each.transaction.origin == master && std::ranges::none_of(exceptions_, excuses) &&
-             (returned == openings_.end() || each.at < returned->second);
-    });
-    if (last != commits_.rend() &&
-        !covers(world_.options.vendor, certificate.successor_set.to_string(), last->transaction)) {
-      report_("false-lossless", fmt::format("the successor of {} lacked an acknowledged commit", name_of(master)));
-    }
-  }
-}
-
-// ---- Liveness -------------------------------------------------------------------------------------------------------
-
-std::string Judge::why_not_replaced() const {
-  if (unprotected_at_ && committing_time_ - *unprotected_at_ <= time_to_notice)
-    return "the master may have the only copy";
-  for (const auto& [id, at] : could_acknowledge_at_) {
-    const auto& [host, started] = id;
-    const bool is_intact = is_readable(host) && world_.servers[host].process->started == started;
-    if (host != writer_ && !is_intact && committing_time_ - at <= time_to_notice)
-      return name_of(host) + " may have had the only copy";
-  }
-  for (const auto host : possible_replicas()) {
-    const auto& replica = world_.servers[host];
-    if (!is_readable(writer_) && is_readable(host) && replica.is_connected() && replica.channel->source == writer_ &&
-        world_.reaches(host, writer_))
-      return name_of(host) + " still receives from the master, which therefore lives";
-  }
-  for (const auto host : possible_replicas()) {
-    const auto& channel = world_.servers[host].channel;
-    const bool has_all = has_all_commits(host) && (inherited_ & ~received_rows(world_.servers[host])).none();
-    if (is_readable(host) && !is_drained(host) && has_all && channel && channel->source == writer_ &&
-        channel->receiver && channel->is_applying)
-      return "";
-  }
-  return "no running replica has every commit that may be acknowledged";
-}
-
-std::string Judge::why_waiting() const {
-  if (group_.leading_voter() == nullptr) return "the nodes have no majority";
-  if (downtimed_at_.contains(writer_) && !is_readable(writer_)) return "the master is downtimed";
-  if (world_.servers[writer_].has_crashed_unflushed && is_readable(writer_)) return "the master has crashed unflushed";
-  if (!is_readable(writer_) || !has_all_commits(writer_)) return why_not_replaced();
-  const auto can_acknowledge = [&](Host host) {
-    const auto& channel = world_.servers[host].channel;
-    return is_readable(host) && !is_drained(host) && world_.reaches(writer_, host) &&
-           (!channel || channel->is_applying);
-  };
-  const bool may_write_alone = group_.configuration.recovery.clusters.front().write_alone_after > 0s;
-  return may_write_alone || is_sole_survivor_ || std::ranges::any_of(possible_replicas(), can_acknowledge)
-             ? ""
-             : "no replica is left to acknowledge";
-}
-
-std::string Judge::defect() const {
-  const auto& master = world_.servers[writer_];
-  if (!master.is_writable()) return "no server is writable";
-  const auto replicas = possible_replicas();
-  for (const auto host : replicas) {
-    auto above = host;
-    for (auto hops = world_.servers.size(); hops > 0 && above != writer_; --hops) {
-      const auto& server = world_.servers[above];
-      if (server.is_connected() && server.channel->is_applying && !server.is_writable()) above = server.channel->source;
-    }
-    if (above != writer_) return name_of(host) + " does not follow the master";
-  }
-  if (replicas.empty()) return "";
-  if (master.process->settings.semi_sync_source == 0) return "semi-sync is off";
-  return has_committed_since(world_.now - 2s) ? "" : "nothing commits";
 }
 
 }  // namespace simulation

@@ -1,12 +1,16 @@
-// Checks the promise of "Durability: wait" against what the simulated servers have really done.
+// Checks the promises of the product against what the simulated servers have really done.
 #pragma once
 
 #include <set>
 
 #include "group.hpp"
 #include "policy/cluster_record.hpp"
+#include "topology/supervisor/readiness.hpp"
 
 namespace simulation {
+
+// Those of its relay log too.
+[[nodiscard]] Rows received_rows(const Server& server);
 
 // The invariants and the exceptions are described in docs/develop/simulator.md.
 class Judge {
@@ -24,22 +28,40 @@ class Judge {
   // Returns the cluster's new record for people; "" if the commands have none.
   std::string stored(const std::vector<topology::supervisor::Command>& commands);
   void note_statement(const Session& session, std::string_view statement);
-  // Before an operator's statements that release the waiting commits, relax flushing, or delete the relay log.
+  // Call each before the operator's action.
   void note_bypass(Host server);
+  void note_shutdown(Host server);
   void note_relaxed_flush(Host server);
-  void note_relay_log_deletion(Host server);
+  void note_relay_log_deletion();
+  void note_opening_by_sql(Host server);
+  void note_promotion_by_sql(Host server);
+  void note_backup();
+  void note_restore();
 
   void check_certificates();
-  // Why the cluster may be without commits; "" if it may not.
+  // The name of the reason why the cluster may be without commits; "" if it may not.
   [[nodiscard]] std::string why_waiting() const;
+  // An earlier recovery may keep the next one from starting.
+  [[nodiscard]] bool may_be_blocked() const;
+  // The leader reaches a replica that has every acknowledged row, whether or not it can prove that.
+  [[nodiscard]] bool has_complete_replica() const;
   // What keeps the healed cluster from being whole; "" if nothing does.
   [[nodiscard]] std::string defect() const;
+  // For a cluster without a defect.
+  void check_end_state(const std::optional<topology::supervisor::ClusterReadiness>& status);
 
   // The server that was last made writable, or stored as the writer.
   [[nodiscard]] Host writer() const { return writer_; }
-  [[nodiscard]] bool has_committed_since(Time time) const { return !commits_.empty() && commits_.back().at > time; }
+  [[nodiscard]] bool has_committed_since(Time time) const { return committed_at_ > time; }
+  // By no documented limit.
   [[nodiscard]] bool has_lost_commits() const { return has_lost_commits_; }
   [[nodiscard]] const topology::ClusterId& cluster() const { return cluster_; }
+  [[nodiscard]] bool has_all_commits(Host server) const;
+  [[nodiscard]] bool is_readable(Host server) const;
+  // A recovery is running, or a node has just changed a server.
+  [[nodiscard]] bool is_changing() const;
+  // No leader has recorded the writer since a restore, or a promotion by SQL.
+  [[nodiscard]] bool is_record_outdated() const { return is_record_outdated_; }
   [[nodiscard]] bool is_drained(Host server) const;
   // By a drain or an operator's downtime.
   [[nodiscard]] bool is_held(Host server) const;
@@ -59,9 +81,15 @@ class Judge {
   // A loss of these rows is a documented limit, unless the leader has had time to notice its cause.
   struct Exception {
     std::string name;
-    Rows rows;
-    Host writer;
-    Time noticed_at;  // on watched_time_
+    Rows rows{};
+    Host writer = 0;
+    Time noticed_at{};                // on watched_time_
+    std::optional<Time> process{};    // the start of the writer's process whose commits join `rows`
+    bool is_only_for_writer = false;  // the replicas have the rows
+    bool excuses_verdict = true;
+  };
+  struct RunningRecovery {
+    bool is_needless = false;
   };
 
   void check_holds(const topology::supervisor::Command& command);
@@ -74,13 +102,21 @@ class Judge {
   // The documented limit by which an unlisted replica acknowledges; "" if there is none.
   [[nodiscard]] std::string limit_for(Host replica, Host writer) const;
   void check_record(Host server, const std::vector<Host>& replicas);
-  void report_loss(Host server, Rows missing, std::size_t new_row);
+  void check_rows(Host server);
+  void give_up_unreachable_commits(Host successor);
+  // Null unless a successor may lack the row.
+  [[nodiscard]] const Exception* exception_for(std::size_t row) const;
+  void note_recovery(const topology::supervisor::Command& command);
+  void check_reason_for_failover();
+  [[nodiscard]] bool may_lose() const { return world_.options.has_timeout; }
+  [[nodiscard]] bool is_lossless(const topology::supervisor::Recovery& recovery) const;
   [[nodiscard]] bool is_listed(Host replica) const;
-  [[nodiscard]] bool is_readable(Host server) const;
   [[nodiscard]] bool is_writer_alone() const;
+  [[nodiscard]] bool is_writer_working() const;
+  [[nodiscard]] bool follows_writer(Host server) const;
   [[nodiscard]] bool has_restarted(Host server) const;
-  [[nodiscard]] bool has_all_commits(Host server) const;
   [[nodiscard]] std::string why_not_replaced() const;
+  [[nodiscard]] std::string why_waiting_without_leader() const;
 
   Group& group_;
   World& world_;
@@ -91,6 +127,7 @@ class Judge {
   // A failover has chosen the writer, which had no replica and has been alone since.
   bool is_sole_survivor_ = false;
   std::vector<Commit> commits_;
+  Time committed_at_{};  // last, and by no old master under a documented limit
   Rows acknowledged_;
   Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
   bool has_lost_commits_ = false;
@@ -99,9 +136,21 @@ class Judge {
   topology::ClusterId cluster_;
   std::optional<topology::supervisor::ClusterRecord> record_;
   std::map<std::string, topology::supervisor::Recovery> recoveries_;  // by uid
+  std::map<std::string, std::string> acknowledgements_;               // the comment, by uid
   std::map<topology::ClusterId, std::vector<topology::supervisor::MemberNote>> notes_;
   std::map<Host, Time> downtimed_at_;  // by an operator
+  std::tuple<decltype(cluster_), decltype(record_), decltype(recoveries_), decltype(acknowledgements_),
+             decltype(notes_), decltype(downtimed_at_)>
+      backup_;
+  bool is_record_outdated_ = false;
+  bool was_restored_ = false;
+  bool is_opened_by_sql_ = false;
+  std::optional<RunningRecovery> running_recovery_;
   Time unpaused_at_{};
+  Time led_at_{};
+  Time changed_at_ = -time_to_notice;                         // by a node
+  Time disturbed_at_{};                                       // the writer was not working
+  std::array<std::optional<Host>, most_servers> moved_to_{};  // by a node, with rows that the writer lacked
   struct Listing {
     std::set<ProcessId> ever;
     std::set<Host> latest;
@@ -121,6 +170,7 @@ class Judge {
   std::map<ProcessId, Time> could_acknowledge_at_;
   // Advances only while a leader reaches a writable writer.
   Time watched_time_{};
+  Time without_acker_at_{};
   std::int64_t bypassed_commits_ = 0;   // of the writer
   std::optional<Time> unprotected_at_;  // semi-sync was off or bypassed, or a relay log was deleted
 };

@@ -23,7 +23,7 @@ bool Judge::has_holds() const {
   for (Host host = 0; host < world_.servers.size(); ++host) {
     if (is_held(host)) return true;
   }
-  return !group_.pauses.empty();
+  return !group_.pauses.empty() || may_be_blocked();
 }
 
 // A decision that was made just before the hold may still be on its way.

@@ -58,6 +58,12 @@ void Judge::note_statement(const Session& session, std::string_view statement) {
   using enum ReceiverChange;
   auto& last = receiver_changes_[session.server];
   const bool is_by_node = session.client >= first_node;
+  if (is_by_node) changed_at_ = world_.now;
+  if (const auto& server = world_.servers[session.server];
+      is_by_node && statement.starts_with("CHANGE ") && server.channel) {
+    const bool has_extra_rows = (server.rows & ~received_rows(world_.servers[writer_])).any();
+    moved_to_[session.server] = has_extra_rows ? std::optional(server.channel->source) : std::nullopt;
+  }
   if (has(statement, "SQL_THREAD")) return;
   if (statement.starts_with("STOP ") && is_by_node) last = stopped_by_node;
   if (statement.starts_with("START ")) last = !is_by_node && last != other ? started_again_by_hand : other;
@@ -67,8 +73,8 @@ void Judge::note_statement(const Session& session, std::string_view statement) {
 void Judge::check_old_masters() {
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& channel = world_.servers[host].channel;
-    if (!record_ || !channel || !channel->receiver || !channel->receiver->is_semi_sync || channel->source == writer_ ||
-        channel->source_name.starts_with("//"))
+    if (!record_ || may_lose() || !channel || !channel->receiver || !channel->receiver->is_semi_sync ||
+        channel->source == writer_ || channel->source_name.starts_with("//"))
       continue;
     const auto& source = world_.servers[channel->source].process;
     if (source && source->settings.read_only == 0 && limit_for(host, channel->source).empty()) {
@@ -89,14 +95,15 @@ std::string Judge::limit_for(Host replica, Host writer) const {
 }
 
 void Judge::check_record(Host server, const std::vector<Host>& replicas) {
-  if (!record_) return;
+  const bool is_released = replicas.empty() && world_.servers[server].process->ends_at;  // no failover may follow
+  if (!record_ || may_lose() || is_record_outdated_ || is_released) return;
   const auto& transaction = commits_.back().transaction;
   const auto is_excused = [&](Host each) { return !limit_for(each, server).empty(); };
   if (!replicas.empty() && std::ranges::all_of(replicas, is_excused)) {
     exceptions_.push_back(
         {limit_for(replicas.front(), server), Rows().set(transaction.row), server, watched_time_ + time_to_notice});
   }
-  if (std::ranges::any_of(exceptions_, [&](const Exception& each) { return each.rows.test(transaction.row); })) return;
+  if (exception_for(transaction.row) != nullptr) return;
   const auto is_unknown = [&](Host each) { return !is_listed(each) && !is_excused(each); };
   const auto listed = std::ranges::count_if(replicas, [this](Host each) { return is_listed(each); });
   const auto& holders = record_->holders;

@@ -2,6 +2,7 @@
 #include "leader.hpp"
 
 #include "core/pause.hpp"
+#include "leader/published_masters.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/recovery_policies.hpp"
 #include "topology/stored_observation.hpp"
@@ -21,7 +22,7 @@ void Leader::start() {
   discovery_.emplace(executor, orchestrator::discovery_policy(configuration),
                      orchestrator::probe_settings(configuration), std::move(events));
   topology::SupervisorPorts ports(*this);
-  ports.publish = [this](const auto&, const auto&) { return publish(); };
+  ports.publish = [this](const auto&, const auto& master) { return publish(master); };
   ports.store_topology = [this] { return store_topology(); };
   ports.events.on_log = [this](auto, const auto&, const std::string& text) { log(text); };
   ports.shared_monitor = &*voter_.monitor;
@@ -53,7 +54,7 @@ Leader::Answer<std::vector<topology::supervisor::Answer>> Leader::apply(
     std::vector<topology::supervisor::Command> commands) {
   const bool is_committed = co_await await_quorum(group_.store_delay);
   if (!is_committed) co_return topology::make_error(topology::Errc::canceled, "this node is not the leader");
-  auto answers = co_await group_.store->apply(commands);
+  auto answers = co_await group_.store.apply(commands);
   group_.events.on_stored(commands);
   if (std::exchange(group_.loses_next_answer, false))
     answers = topology::make_error(topology::Errc::timeout, "the store's answer");
@@ -62,14 +63,15 @@ Leader::Answer<std::vector<topology::supervisor::Answer>> Leader::apply(
 }
 
 topology::supervisor::AnnotationsPtr Leader::annotations() const {
-  if (group_.pauses.empty()) return group_.store->annotations();
-  auto all = std::make_shared<topology::supervisor::Annotations>(*group_.store->annotations());
+  if (group_.pauses.empty()) return group_.store.annotations();
+  auto all = std::make_shared<topology::supervisor::Annotations>(*group_.store.annotations());
   all->pauses = group_.pauses;
   return all;
 }
 
-Leader::Answer<void> Leader::publish() {
+Leader::Answer<void> Leader::publish(topology::InstanceKey master) {
   co_await pause_for(group_.publication_delay);
+  if (group_.can_commit(term_)) group_.published = std::move(master);
   co_return topology::Result<void>();
 }
 
@@ -102,6 +104,13 @@ asio::awaitable<void> Leader::store_topology() {
   ++group_.topology_version;
 }
 
+// Like Publishing, it follows a master that no recovery has published.
+void Leader::publish_live_master() {
+  for (const auto& master : orchestrator::masters_to_publish(*discovery_->topology())) {
+    if (master.alias == "shop" && group_.can_commit(term_)) group_.published = master.key;
+  }
+}
+
 asio::awaitable<void> Leader::record(std::shared_ptr<Leader> self) {
   const auto recorded = [&](const topology::InstanceKey& key) {
     const auto& found = self->recorded_[key];
@@ -113,6 +122,7 @@ asio::awaitable<void> Leader::record(std::shared_ptr<Leader> self) {
       self->unrecorded_.insert(masters.begin(), masters.end());
       next_positions = now + orchestrator::position_interval;
     }
+    if (self->group_.world.now % 1s < 100ms) self->publish_live_master();
     co_await self->store_topology();
     co_await pause_for(100ms);
   }
@@ -147,6 +157,13 @@ asio::awaitable<void> Leader::change_hold(std::string command, topology::Instanc
 
 asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string name, std::vector<Host> servers) {
   if (!self->leads_) co_return;
+  if (name == "ack-all-recoveries") {
+    std::vector<topology::supervisor::Command> commands;
+    commands.emplace_back(topology::supervisor::AcknowledgeRecoveries{
+        .scope = topology::supervisor::AckScope::all, .at = topology::supervisor::stored_now(), .by = "dba"});
+    [[maybe_unused]] const auto stored = co_await self->apply(std::move(commands));
+    co_return;
+  }
   const auto key = key_of(servers.at(0));
   if (name.ends_with("drain") || name.ends_with("downtime")) {
     co_await self->change_hold(name, key);
@@ -162,6 +179,14 @@ asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string 
   if (servers.size() > 1) request.destination = key_of(servers[1]);
   const auto result = co_await self->supervisor_->run(std::move(request));
   self->log(name + ": " + result.report.message);
+}
+
+asio::awaitable<void> Leader::read_status(std::shared_ptr<Leader> self, std::shared_ptr<Status> status) {
+  const auto clusters = co_await self->supervisor_->readiness(std::nullopt, topology::supervisor::SettingsAge::recent);
+  for (const auto& each : clusters ? *clusters : std::vector<topology::supervisor::ClusterReadiness>()) {
+    if (each.cluster.alias == "shop") status->cluster = each;
+  }
+  status->is_read = true;
 }
 
 asio::awaitable<void> Leader::follow_remedies(std::shared_ptr<Leader> self) {

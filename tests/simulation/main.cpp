@@ -16,9 +16,18 @@ namespace simulation {
 namespace {
 
 constexpr auto finding_names =
-    std::to_array<std::string_view>({"lost-commit", "unrecorded-writer", "unrecorded-holder", "unproved-failover",
-                                     "unrevoked-writer", "no-lease", "no-semi-sync", "false-lossless", "needless-wait",
-                                     "not-healed", "no-next-failover", "ignored-hold", "not-simulated", "crash"});
+    std::to_array<std::string_view>({"lost-commit",       "unrecorded-writer", "unrecorded-holder",
+                                     "unproved-failover", "unrevoked-writer",  "no-lease",
+                                     "no-semi-sync",      "false-lossless",    "needless-wait",
+                                     "not-healed",        "no-next-failover",  "ignored-hold",
+                                     "needless-failover", "extra-writer",      "diverged-replica",
+                                     "not-published",     "false-status",      "false-yes",
+                                     "false-no",          "not-simulated",     "crash"});
+
+// A documented limit, a justified wait, or a true claim.
+bool is_only_counted(std::string_view finding) {
+  return has(finding, ":");
+}
 
 struct Options {
   std::string replayed;
@@ -35,7 +44,7 @@ struct Options {
   }
 
   [[nodiscard]] bool counts(const std::string& finding) const {
-    return only.empty() ? !finding.starts_with("exception:") : std::ranges::count(split(only, ','), finding) > 0;
+    return only.empty() ? !is_only_counted(finding) : std::ranges::count(split(only, ','), finding) > 0;
   }
 };
 
@@ -91,7 +100,8 @@ bool search(const Options& options) {
   return failed == 0;
 }
 
-// Each line is "SCHEDULE" or "SCHEDULE => FINDING …". The first one is run twice, to check that runs are repeatable.
+// Each line is "SCHEDULE" or "SCHEDULE => FINDING …"; waits and true claims need not be listed. The first one is run
+// twice, to check that runs are repeatable.
 bool check_file(const Options& options) {
   std::ifstream file(options.file);
   std::size_t count = 0;
@@ -103,7 +113,8 @@ bool check_file(const Options& options) {
     const auto outcome = run(schedule);
     std::vector<std::string_view> found;
     for (const auto& [name, details] : outcome.findings) {
-      if (options.counts(name) || name.starts_with("exception:")) found.emplace_back(name);
+      if (options.counts(name) || name.starts_with("exception:") || has(after(line, "=>"), name))
+        found.emplace_back(name);
     }
     if (count++ == 0 && run(schedule).trace_hash != outcome.trace_hash)
       found.emplace_back("another timeline in a second run");
@@ -151,7 +162,7 @@ int run_program(int count, char** arguments) {
   if (options.first < 0 || options.count < 1 || options.jobs < 1)
     throw std::invalid_argument("--first, --count and --jobs need positive numbers");
   for (const auto name : split(options.only, ',')) {
-    if (std::ranges::count(finding_names, name) == 0 && !name.starts_with("exception:")) {
+    if (std::ranges::count(finding_names, name) == 0 && !is_only_counted(name)) {
       throw std::invalid_argument(fmt::format("'{}' is not one of {}", name, fmt::join(finding_names, ", ")));
     }
   }

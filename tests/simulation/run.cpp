@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "faults.hpp"
+#include "leader.hpp"
 #include "world/text.hpp"
 
 namespace simulation {
@@ -44,12 +45,21 @@ class Run {
     world.events.on_change = std::bind_front(&Run::changed, this);
   }
 
-  // One line for each finding, and the hash in the last.
-  std::string play() {
-    try {
+  [[noreturn]] void play(int output) {
+    finish(output, [this] {
       cause_faults();
       check_availability();
+      judge_.check_certificates();
+      check_claim_in_copy();
       check_healing();
+    });
+  }
+
+ private:
+  // Writes one line for each finding, and the hash in the last. Nothing is destroyed: see NodeProcess.
+  [[noreturn]] void finish(int output, const std::function<void()>& work) {
+    try {
+      work();
       judge_.check_certificates();
     } catch (const NotSimulated& error) {
       report("not-simulated", error.what());
@@ -58,10 +68,11 @@ class Run {
     }
     std::string text;
     for (const auto& [name, details] : findings_) text += fmt::format("{} {}\n", name, details);
-    return text + fmt::format("hash {:016x}\n", hash_);
+    text += fmt::format("hash {:016x}\n", hash_);
+    std::fflush(stdout);
+    _exit(write(output, text.data(), text.size()) == std::ssize(text) ? 0 : 1);
   }
 
- private:
   void trace(const std::string& who, const std::string& text) {
     hash_ = hash_ * 31 + std::hash<std::string>()(who + text) + static_cast<std::size_t>(world_.now.count());
     if (timeline_ == Timeline::printed) {
@@ -152,12 +163,75 @@ class Run {
   void check_availability() {
     if (commits_within(30s)) return;
     if (judge_.has_holds()) {
+      const auto* const hold = judge_.may_be_blocked() ? "wait:block" : "wait:hold";
       faults_.end_holds();
-      if (commits_within(30s)) return;
+      if (commits_within(30s)) return report(hold, "commits have resumed after its end");
     }
     const auto reason = judge_.why_waiting();
-    reason.empty() ? report("needless-wait", "nothing has committed for 30 s")
-                   : trace("judge", "the wait is justified: " + reason);
+    report(reason.empty() ? "needless-wait" : "wait:" + reason, "nothing has committed for 30 s");
+    if (!reason.empty() && !judge_.is_readable(judge_.writer()) && judge_.has_complete_replica())
+      report("wait:beside-complete-replica", "it cannot be proved to have every acknowledged row");
+  }
+
+  // Nothing if no leader answers.
+  std::optional<topology::supervisor::ClusterReadiness> read_status() {
+    auto* const voter = group_.leading_voter();
+    if (voter == nullptr) return std::nullopt;
+    const auto status = std::make_shared<Status>();
+    voter->process.post(
+        [voter, leader = voter->leader, status] { voter->process.spawn(Leader::read_status(leader, status)); });
+    for (const auto end = world_.now + 10s; !status->is_read && world_.now < end;) advance();
+    return status->cluster;
+  }
+
+  // Reads whether the cluster is said to be ready, kills its master, and returns whether clients can write again.
+  bool check_claim() {
+    const auto status = read_status();
+    const auto master = judge_.writer();
+    const auto leader = group_.last_leader();
+    const bool is_ready = status && status->is_ready();
+    const auto claim = !status || status->points.empty() ? "" : ": " + status->points.front().problem;
+    trace("status", (is_ready ? "ready" : "not ready") + claim);
+    faults_.cause({"kill", {"M"}});
+    const bool is_replaced = commits_within(30s) && group_.published == key_of(judge_.writer());
+    if (judge_.has_lost_commits()) return true;
+    // A leader must not count on a replica that only another node reaches.
+    const auto* const if_not_ready = !is_replaced                     ? "claim:no"
+                                     : leader == group_.last_leader() ? "false-no"
+                                                                      : "claim:no-for-this-leader";
+    report(!is_ready     ? if_not_ready
+           : is_replaced ? "claim:yes"
+                         : "false-yes",
+           fmt::format("{} is {}replaced{}", name_of(master), is_replaced ? "" : "not ", claim));
+    return is_replaced;
+  }
+
+  // No leader can know that two replicas could not reach each other.
+  [[nodiscard]] bool is_failover_predictable() const {
+    const auto master = judge_.writer();
+    for (Host one = 0; one < world_.servers.size(); ++one) {
+      for (Host other = 0; other < one; ++other) {
+        if (one != master && other != master && judge_.is_readable(one) && judge_.is_readable(other) &&
+            world_.is_cut(one, other))
+          return false;
+      }
+    }
+    return judge_.is_readable(master) && world_.servers[master].is_writable() && !judge_.is_changing() &&
+           !group_.loses_next_answer;
+  }
+
+  // While the faults remain. The master dies in a copy of the run, so that the healing finds it alive.
+  void check_claim_in_copy() {
+    if (judge_.has_lost_commits() || !judge_.is_readable(judge_.writer())) return;
+    const ChildRun copy([this](int output) {
+      finish(output, [this] {
+        trace("judge", "a copy of the run begins");
+        advance_by(faults_.last_caused_at() + quiet_time - world_.now);
+        if (!judge_.has_lost_commits() && is_failover_predictable()) check_claim();
+        trace("judge", "the copy ends");
+      });
+    });
+    findings_.merge(copy.outcome().findings);
   }
 
   // What an operator has broken may need the commands that status names.
@@ -175,18 +249,27 @@ class Run {
         if (round > 1) return report("exception:unflushed-master", "no replica can replace it");
         faults_.cause({"force-master-failover", {"M"}});
       }
-      if (round == 4) return report("not-healed", judge_.defect());
+      if (round == 4)
+        return report(judge_.is_record_outdated() ? "exception:outdated-record" : "not-healed", judge_.defect());
       faults_.end_holds();
+      if (judge_.is_record_outdated()) faults_.cause({"set-writeable", {"M"}});
       if (faults_.has_operator_acted()) faults_.cause({"remedies"});
     }
-    if (judge_.has_lost_commits() || judge_.possible_replicas().empty()) return;
+    if (judge_.has_lost_commits()) return;
     if (judge_.is_held(judge_.writer())) {  // by a drain that was still running at the healing
       faults_.end_holds();
       advance_by(6s);
     }
-    faults_.cause({"kill", {"M"}});
-    if (!commits_within(30s)) report("no-next-failover", "the master of the healed cluster is not replaced");
+    judge_.check_end_state(read_status());
+    judge_.check_certificates();
+    const bool may_be_blocked = judge_.may_be_blocked();
+    if (judge_.possible_replicas().empty() || check_claim()) return;
+    if (may_be_blocked) faults_.end_holds();
+    if (!may_be_blocked || !commits_within(30s))
+      report("no-next-failover", "the master of the healed cluster is not replaced");
   }
+
+  static constexpr Time quiet_time = 15s;  // after a fault, until the claim must account for it
 
   const Schedule& schedule_;
   Timeline timeline_;
@@ -201,26 +284,25 @@ class Run {
   std::size_t hash_ = 0;
 };
 
-// Nothing is destroyed: see NodeProcess.
 [[noreturn]] void run_as_child(const Schedule& schedule, Timeline timeline, int output) {
   const rlimit processor_seconds{120, 120};
   setrlimit(RLIMIT_CPU, &processor_seconds);
   World world(schedule.world);
   enter_virtual_system(world, schedule.seed);
-  Run one(schedule, world, timeline);
-  const auto text = one.play();
-  std::fflush(stdout);
-  _exit(write(output, text.data(), text.size()) == std::ssize(text) ? 0 : 1);
+  Run(schedule, world, timeline).play(output);
 }
 
 }  // namespace
 
-ChildRun::ChildRun(const Schedule& schedule, Timeline timeline) {
+ChildRun::ChildRun(const Schedule& schedule, Timeline timeline)
+    : ChildRun([&](int output) { run_as_child(schedule, timeline, output); }) {}
+
+ChildRun::ChildRun(const std::function<void(int output)>& work) {
   std::array<int, 2> ends{};
   std::fflush(stdout);
   child_ = pipe(ends.data()) == 0 ? fork() : -1;
   if (child_ < 0) throw std::system_error(errno, std::generic_category(), "cannot start a process");
-  if (child_ == 0) run_as_child(schedule, timeline, ends[1]);
+  if (child_ == 0) work(ends[1]);
   close(ends[1]);
   output_ = ends[0];
 }

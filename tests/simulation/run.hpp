@@ -8,7 +8,8 @@
 namespace simulation {
 
 struct Outcome {
-  // The first violation of each invariant, by its name. The names of documented limits begin with "exception:".
+  // The first violation of each invariant, by its name. The names of documented limits begin with "exception:", those
+  // of justified waits with "wait:", and those of true claims with "claim:".
   std::map<std::string, std::string> findings{};
   std::string trace_hash{};  // of the timeline
 };
@@ -19,6 +20,8 @@ enum class Timeline { hidden, printed };
 class ChildRun {
  public:
   ChildRun(const Schedule& schedule, Timeline timeline);
+  // The work writes its outcome to the descriptor, and does not return.
+  explicit ChildRun(const std::function<void(int output)>& work);
 
   // Waits for its end. Call it exactly once.
   [[nodiscard]] Outcome outcome() const;

@@ -16,12 +16,15 @@ namespace {
 const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"power", "h"},
                                                          {"freeze", "h"},
+                                                         {"shut-down", "s"},
                                                          {"start", "h"},
                                                          {"isolate", "h"},
                                                          {"cut", "hh"},
                                                          {"heal", ""},
                                                          {"blackout", ""},
                                                          {"start-all", ""},
+                                                         {"stop-nodes", ""},
+                                                         {"start-nodes", ""},
                                                          {"election", ""},
                                                          {"lag", "s"},
                                                          {"slow-store", ""},
@@ -32,6 +35,11 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"delete-relay-log", "s"},
                                                          {"stop-applier", "s"},
                                                          {"start-receiver", "s"},
+                                                         {"promote", "s"},
+                                                         {"allow-writes", "s"},
+                                                         {"backup", ""},
+                                                         {"restore", ""},
+                                                         {"ack-all-recoveries", ""},
                                                          {"switchover", "ss"},
                                                          {"recover", "s"},
                                                          {"force-master-failover", "s"},
@@ -49,52 +57,64 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"remedies", ""}};
 
 // "X" becomes any server and "R" a replica; "/" begins a further event. Some faults matter only together.
-constexpr auto kinds_of_fault = std::to_array<std::string_view>({"kill X",
-                                                                 "power X",
-                                                                 "freeze X",
-                                                                 "isolate X",
-                                                                 "kill X & start X",
-                                                                 "kill R / start R",
-                                                                 "power X & power L",
-                                                                 "cut M R",
-                                                                 "cut M A & cut M B",
-                                                                 "cut M L",
-                                                                 "cut R L",
-                                                                 "cut M R & cut M N1 & cut M N2 & cut M N3",
-                                                                 "heal",
-                                                                 "election",
-                                                                 "kill L & start L",
-                                                                 "freeze L",
-                                                                 "isolate L",
-                                                                 "election & power X",
-                                                                 "blackout & start-all",
-                                                                 "blackout & start-all & kill X",
-                                                                 "lag R",
-                                                                 "lag A & lag B",
-                                                                 "slow-store",
-                                                                 "slow-publication",
-                                                                 "lose-answer",
-                                                                 "cut M A & cut M B / bypass M",
-                                                                 "relax-flush M",
-                                                                 "delete-relay-log R",
-                                                                 "stop-applier R",
-                                                                 "stop-applier R & isolate M / heal",
-                                                                 "switchover M R",
-                                                                 "slow-publication & switchover M R",
-                                                                 "force-master-failover M",
-                                                                 "recover M",
-                                                                 "set-writeable X",
-                                                                 "relocate A B",
-                                                                 "relocate A B / relocate A X",
-                                                                 "stop-replica R / start-replica R",
-                                                                 "restart-replica R",
-                                                                 "pause",
-                                                                 "pause / start-all / resume",
-                                                                 "begin-downtime X",
-                                                                 "begin-downtime R & kill R",
-                                                                 "drain X",
-                                                                 "drain R / kill R & start R / undrain R",
-                                                                 "remedies"});
+constexpr auto kinds_of_fault =
+    std::to_array<std::string_view>({"kill X",
+                                     "power X",
+                                     "freeze X",
+                                     "isolate X",
+                                     "kill X & start X",
+                                     "kill R / start R",
+                                     "shut-down X",
+                                     "shut-down X & start X",
+                                     "cut M A & cut M B / shut-down M",
+                                     "promote R",
+                                     "pause / kill M / promote R / resume",
+                                     "stop-nodes / promote R / kill X / start-nodes",
+                                     "stop-nodes / kill M & start M / allow-writes M / kill M / start-nodes",
+                                     "stop-nodes / shut-down X & start X / start-nodes",
+                                     "backup / kill X / restore",
+                                     "backup / switchover M R / kill X & restore",
+                                     "backup / kill M / blackout & restore / start X",
+                                     "power X & power L",
+                                     "cut M R",
+                                     "cut M A & cut M B",
+                                     "cut M L",
+                                     "cut R L",
+                                     "cut M R & cut M N1 & cut M N2 & cut M N3",
+                                     "heal",
+                                     "election",
+                                     "kill L & start L",
+                                     "freeze L",
+                                     "isolate L",
+                                     "election & power X",
+                                     "blackout & start-all",
+                                     "blackout & start-all & kill X",
+                                     "lag R",
+                                     "lag A & lag B",
+                                     "slow-store",
+                                     "slow-publication",
+                                     "lose-answer",
+                                     "cut M A & cut M B / bypass M",
+                                     "relax-flush M",
+                                     "delete-relay-log R",
+                                     "stop-applier R",
+                                     "stop-applier R & isolate M / heal",
+                                     "switchover M R",
+                                     "slow-publication & switchover M R",
+                                     "force-master-failover M",
+                                     "recover M",
+                                     "set-writeable X",
+                                     "relocate A B",
+                                     "relocate A B / relocate A X",
+                                     "stop-replica R / start-replica R",
+                                     "restart-replica R",
+                                     "pause",
+                                     "pause / start-all / resume",
+                                     "begin-downtime X",
+                                     "begin-downtime R & kill R",
+                                     "drain X",
+                                     "drain R / kill R & start R / undrain R",
+                                     "remedies"});
 
 // What a burst interrupts, and with what.
 constexpr auto long_actions = std::to_array<std::string_view>(
@@ -150,6 +170,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.world.connect_retry = std::chrono::seconds(number_within(value, 1, 60));
   } else if (word == "full-names") {
     schedule.world.uses_full_names = true;
+  } else if (word == "lose") {
+    schedule.world.has_timeout = true;
   } else if (word == "role-in-file") {
     schedule.world.has_role_in_option_file = true;
   } else if (word.starts_with("alone=")) {
@@ -158,7 +180,7 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
     throw std::invalid_argument(fmt::format(
-        "'{}' is not mysql, mariadb, servers=, pace=, retry=, role-in-file, full-names, alone= or seed=", word));
+        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, role-in-file, full-names, alone= or seed=", word));
   }
 }
 
@@ -208,6 +230,7 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   for (auto at = schedule.events.size(); at-- > 0;) remove(simpler.emplace_back(schedule).events, at);
   if (schedule.world.uses_full_names) simpler.emplace_back(schedule).world.uses_full_names = false;
   if (schedule.world.has_role_in_option_file) simpler.emplace_back(schedule).world.has_role_in_option_file = false;
+  if (schedule.world.has_timeout) simpler.emplace_back(schedule).world.has_timeout = false;
   if (schedule.write_alone_after.count() > 0) simpler.emplace_back(schedule).write_alone_after = {};
   if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
   for (std::size_t at = 0; at < schedule.events.size(); ++at) {
@@ -237,6 +260,7 @@ std::string to_string(const Schedule& schedule) {
   const auto& world = schedule.world;
   auto text = fmt::format("{} servers={} pace={} retry={} seed={}", world.vendor == Vendor::mysql ? "mysql" : "mariadb",
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
+  if (world.has_timeout) text += " lose";
   if (world.has_role_in_option_file) text += " role-in-file";
   if (world.uses_full_names) text += " full-names";
   if (const auto alone = schedule.write_alone_after.count(); alone > 0) text += fmt::format(" alone={}", alone);
@@ -265,6 +289,8 @@ Schedule random_schedule(std::uint32_t seed) {
   schedule.world.has_role_in_option_file = dice.below(5) == 0;
   schedule.write_alone_after = std::chrono::seconds(dice.below(schedule.world.servers == 2 ? 2 : 10) == 0 ? 3 : 0);
   schedule.world.uses_full_names = dice.below(2) == 0;
+  schedule.world.has_timeout =
+      schedule.write_alone_after.count() == 0 && dice.below(schedule.world.servers == 2 ? 2 : 10) == 0;
   return schedule;
 }
 

@@ -79,6 +79,8 @@ asio::awaitable<Result<StatementResults>> exchange_with(std::shared_ptr<Link> li
   if (done && !session->is_open)
     done = link_error(Errc::connection_lost, session->server, server_errno::client_server_lost);
   link->is_busy = false;
+  if (done && session->error == server_errno::shutdown_in_progress)
+    done = link_error(Errc::connection_lost, session->server, session->error);
   if (!done) {
     link->close();
     co_return done.error();

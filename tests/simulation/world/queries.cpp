@@ -112,10 +112,16 @@ std::size_t named_file(const Call& call) {
   return static_cast<std::size_t>(leading_number(after(call.text, "'log.")));
 }
 
+constexpr std::size_t stop_event_bytes = 23;
+
+std::size_t size_of(const Server& server, std::size_t file) {
+  return offset_after(transactions_in(server, file)) + (server.stopped_files.contains(file) ? stop_event_bytes : 0);
+}
+
 Reply binary_logs(const Call& call) {
   Table table{{"Log_name", "File_size"}};
   for (std::size_t file = 1; file <= call.server.file_starts.size(); ++file) {
-    table.rows.push_back({file_name(file), to_string(offset_after(transactions_in(call.server, file)))});
+    table.rows.push_back({file_name(file), to_string(size_of(call.server, file))});
   }
   return {std::move(table)};
 }
@@ -134,13 +140,17 @@ Reply logged_before(const Call& call) {
   return one_row({{"Info", call.world.is_mariadb() ? mariadb_gtid(last) : mysql_gtids(all)}});
 }
 
-// Only a crash ends a file, so its last event is a commit.
+// A shutdown ends a file with a Stop event, and a crash with a commit. No event begins at the place of the other one.
 Reply last_log_event(const Call& call) {
-  const auto transactions = transactions_in(call.server, named_file(call));
-  const auto size = static_cast<std::int64_t>(offset_after(transactions));
-  if (leading_number(after(call.text, " FROM ")) == size - 23) return {.error = 1220};  // where a Stop event would be
-  if (leading_number(after(call.text, " FROM ")) != size - 31) throw NotSimulated(std::string(call.text));
-  return transactions == 0 ? Reply{.error = 1220} : one_row({{"Event_type", "Xid"}, {"End_log_pos", to_string(size)}});
+  constexpr std::size_t commit_event_bytes = 31;
+  const auto file = named_file(call);
+  const auto size = size_of(call.server, file);
+  const auto length = size - static_cast<std::size_t>(leading_number(after(call.text, " FROM ")));
+  if (length != stop_event_bytes && length != commit_event_bytes) throw NotSimulated(std::string(call.text));
+  const bool is_stopped = call.server.stopped_files.contains(file);
+  if (is_stopped != (length == stop_event_bytes) || (!is_stopped && transactions_in(call.server, file) == 0))
+    return {.error = 1220};
+  return one_row({{"Event_type", is_stopped ? "Stop" : "Xid"}, {"End_log_pos", to_string(size)}});
 }
 
 // From the applier's position. Each transaction is whole, and only its first and last events are shown.

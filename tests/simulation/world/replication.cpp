@@ -152,6 +152,11 @@ void World::collect_acknowledgements(Host source) {
     if (contact(source, dump.replica) == Contact::silent) continue;
     dump.heard = now;
     dump.acknowledged = dump.received;
+    if (dump.is_semi_sync && dump.acknowledged == servers[source].log.size()) process.has_timed_out = false;
+  }
+  if (options.has_timeout && !process.waiting.empty() && now - process.waiting.front().since >= semi_sync_timeout) {
+    process.has_timed_out = true;
+    release_commits(source);
   }
   while (!process.waiting.empty()) {
     std::vector<Host> replicas;

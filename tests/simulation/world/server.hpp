@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -147,12 +148,17 @@ struct Process {
   std::int64_t acknowledged_commits = 0;
   std::int64_t bypassed_commits = 0;
   std::int64_t times_switched_off = 0;
+  bool has_timed_out = false;            // semi-sync is off until a replica has caught up
   std::optional<Time> last_unflushed{};  // when it last did not flush each commit
+  std::optional<Time> ends_at{};         // it is shutting down
+
+  [[nodiscard]] bool waits_for_replicas() const { return settings.semi_sync_source != 0 && !has_timed_out; }
 };
 
 struct Server {
   std::vector<Transaction> log{};
   std::vector<std::size_t> file_starts{0};  // in the log
+  std::set<std::size_t> stopped_files{};    // the numbers of those that a shutdown has ended
   Gtids logged{};
   Rows rows{};                   // with those of waiting commits, which a crash recovery completes
   Transaction slave_position{};  // MariaDB

@@ -72,9 +72,8 @@ Reply set_global(const Call& call) {
   const auto before =
       std::exchange(*target, value.starts_with('@') ? call.session.user_variable : leading_number(value));
   if (target == &process.settings.semi_sync_source && *target < before) {
-    ++process.times_switched_off;
-    process.bypassed_commits += process.waiting.empty() ? 0 : 1;
-    while (!process.waiting.empty()) call.world.complete_commit(call.host, {});
+    process.has_timed_out = false;
+    call.world.release_commits(call.host);
   }
   return {.is_change = !name.ends_with("_timeout")};
 }
@@ -214,6 +213,7 @@ constexpr auto changes = std::to_array<Rule>({
 
 Reply execute(World& world, Session& session, std::string_view statement) {
   auto& server = world.servers[session.server];
+  if (server.process->ends_at && !world.is_mariadb()) return {.error = 1053};
   for (const auto rules : {query_rules(), std::span<const Rule>(changes)}) {
     for (const auto& rule : rules) {
       if (statement.starts_with(rule.start) && has(statement, rule.part)) {

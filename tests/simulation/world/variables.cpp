@@ -86,6 +86,10 @@ std::string replica_status(const Call& call) {
   return on_or_off(channel && channel->receiver && channel->receiver->is_semi_sync);
 }
 
+std::string semi_sync_timeout(const Call& call) {
+  return call.world.options.has_timeout ? std::to_string(World::semi_sync_timeout.count()) : "4294967295";
+}
+
 const Variables system_variables{
     {"version", "", "8.4.2"},
     {"", "version", "10.11.19-MariaDB-log"},
@@ -120,7 +124,7 @@ const Variables system_variables{
     {"", "gtid_slave_pos", [](const Call& call) { return mariadb_gtid(call.server.slave_position); }},
     {"", "gtid_current_pos", current_position},
     {"rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled", &Settings::semi_sync_source},
-    {"rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout", "4294967295"},
+    {"rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout", semi_sync_timeout},
     {"rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point", "AFTER_SYNC"},
     {"rpl_semi_sync_source_wait_no_replica", "rpl_semi_sync_master_wait_no_slave", "1"},
     {"rpl_semi_sync_source_wait_for_replica_count", "", &Settings::wait_count},
@@ -131,7 +135,7 @@ const Variables status_variables{
     {"Uptime", "=", uptime},
     {"", "Innodb_lsn_flushed", [](const Call& call) { return std::to_string(call.server.flushed * 1000); }},
     {"Rpl_semi_sync_source_status", "Rpl_semi_sync_master_status",
-     [](const Call& call) { return on_or_off(call.process.settings.semi_sync_source != 0); }},
+     [](const Call& call) { return on_or_off(call.process.waits_for_replicas()); }},
     {"Rpl_semi_sync_source_clients", "Rpl_semi_sync_master_clients",
      [](const Call& call) { return std::to_string(std::ranges::count_if(call.process.dumps, &Dump::is_semi_sync)); }},
     {"Rpl_semi_sync_source_no_tx", "Rpl_semi_sync_master_no_tx",

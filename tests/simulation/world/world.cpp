@@ -60,11 +60,27 @@ void World::crash(Host host) {
   }
 }
 
+// MySQL answers with ER_SERVER_SHUTDOWN while it waits for its dump threads.
+void World::shut_down(Host server) {
+  if (states_[server] != HostState::running || servers[server].process->ends_at) return;
+  servers[server].process->ends_at = now + (is_mariadb() ? 3 * step : 500ms);
+}
+
+void World::finish_shutdown(Host host) {
+  auto& server = servers[host];
+  if (!is_mariadb()) release_commits(host);
+  server.process->settings.flush_log_at_commit = 1;
+  server.process->last_unflushed.reset();
+  server.stopped_files.insert(server.file_starts.size());
+  set_state(host, HostState::down);
+}
+
 void World::boot(Host host) {
   auto& server = servers[host];
   server.process = Process{.started = now - 1s, .executed = server.logged};
   const bool is_set_up = now == 0s && host > 0;
-  server.process->settings.semi_sync_replica = options.has_role_in_option_file || is_set_up ? 1 : 0;
+  server.process->settings.semi_sync_replica =
+      options.has_role_in_option_file || options.has_timeout || is_set_up ? 1 : 0;
   if (server.channel) {
     server.channel->io_position = server.slave_position;
     server.channel->is_applying = true;
@@ -85,6 +101,7 @@ void World::advance() {
     }
     if (server.process->settings.flush_log_at_commit != 1) server.process->last_unflushed = now;
     serve_all(host);
+    if (server.process && server.process->ends_at && now >= *server.process->ends_at) finish_shutdown(host);
   }
 }
 
@@ -103,7 +120,7 @@ void World::write(Host server) {
   const auto blocks = [](const auto& each) {
     return each.second->awaits_global_lock || each.second->holds_global_lock;
   };
-  if (process.waiting.size() < 2 && std::ranges::none_of(process.sessions, blocks)) {
+  if (process.waiting.size() < 2 && !process.ends_at && std::ranges::none_of(process.sessions, blocks)) {
     commit(server, next_transaction(server), WaitingCommit::Owner::client);
   }
 }
@@ -114,7 +131,15 @@ void World::commit(Host server, const Transaction& transaction, WaitingCommit::O
   own.logged[transaction.origin] = transaction.sequence;
   own.rows.set(transaction.row);
   own.process->waiting.push_back({transaction, own.log.size(), ++last_id_, owner, now});
-  if (own.process->settings.semi_sync_source == 0) complete_commit(server, {});
+  if (own.process->has_timed_out) ++own.process->bypassed_commits;
+  if (!own.process->waits_for_replicas()) complete_commit(server, {});
+}
+
+void World::release_commits(Host server) {
+  auto& process = *servers[server].process;
+  ++process.times_switched_off;
+  process.bypassed_commits += process.waiting.empty() ? 0 : 1;
+  while (!process.waiting.empty()) complete_commit(server, {});
 }
 
 void World::complete_commit(Host server, const std::vector<Host>& replicas) {

@@ -24,6 +24,7 @@ struct WorldOptions {
   std::chrono::seconds connect_retry{60};
   bool has_role_in_option_file = false;  // rpl_semi_sync_replica_enabled, as release 0.5 advised
   bool uses_full_names = false;          // for sources, while the nodes know the servers by their short names
+  bool has_timeout = false;              // semi-sync waits for World::semi_sync_timeout, as under Durability "lose"
 };
 
 struct WorldEvents {
@@ -39,6 +40,7 @@ struct WorldEvents {
 class World {
  public:
   static constexpr Time step{10};
+  static constexpr Time semi_sync_timeout{10'000};
 
   explicit World(const WorldOptions& given);
 
@@ -50,6 +52,8 @@ class World {
   [[nodiscard]] HostState state(Host host) const { return states_.at(host); }
   // Crashes, starts, freezes or thaws the host's process.
   void set_state(Host host, HostState state);
+  // Begins a clean shutdown of the server, which advance() completes.
+  void shut_down(Host server);
   void cut(Host one, Host other) { cuts_.at(one).at(other) = cuts_.at(other).at(one) = true; }
   [[nodiscard]] bool is_cut(Host from, Host to) const { return cuts_[from][to]; }
   void heal_links() { cuts_ = {}; }
@@ -67,6 +71,8 @@ class World {
   void commit(Host server, const Transaction& transaction, WaitingCommit::Owner owner);
   [[nodiscard]] Transaction next_transaction(Host server);
   void complete_commit(Host server, const std::vector<Host>& replicas);
+  // Completes the waiting commits without a replica.
+  void release_commits(Host server);
   void start_receiver(Host replica);
   void delete_relay_log(Host replica);
   [[nodiscard]] bool is_mariadb() const { return options.vendor == Vendor::mariadb; }
@@ -78,6 +84,7 @@ class World {
 
  private:
   void crash(Host host);
+  void finish_shutdown(Host host);
   void boot(Host host);
   void serve_all(Host server);
   void connect_receiver(Host replica);

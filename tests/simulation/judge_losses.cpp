@@ -1,0 +1,150 @@
+// Compares the acknowledged commits with what the servers have, and with the verdicts.
+#include <fmt/format.h>
+
+#include "judge.hpp"
+#include "topology/recovery/certificate_json.hpp"
+#include "world/text.hpp"
+
+namespace simulation {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+Rows waiting_rows(const Server& server) {
+  Rows rows;
+  for (const auto& commit : server.process->waiting) rows.set(commit.transaction.row);
+  return rows;
+}
+
+}  // namespace
+
+void Judge::note_bypass(Host server) {
+  exceptions_.push_back({"unseen-bypass", waiting_rows(world_.servers[server]), server, watched_time_ + 1s});
+  unprotected_at_ = committing_time_;
+}
+
+// A shutdown of MySQL releases the commits that no replica acknowledges. Each node that reaches the server sees that.
+void Judge::note_shutdown(Host server) {
+  if (world_.is_mariadb() || !world_.servers[server].is_writable()) return;
+  const auto has_acker = [&](const Dump& dump) { return dump.is_semi_sync && world_.reaches(server, dump.replica); };
+  if (std::ranges::any_of(world_.servers[server].process->dumps, has_acker)) return;
+  unprotected_at_ = committing_time_;
+  for (Host node = first_node; node < host_count; ++node) {
+    if (!world_.reaches(server, node) || group_.leading_voter() == nullptr) return note_bypass(server);
+  }
+}
+
+void Judge::note_relaxed_flush(Host server) {
+  exceptions_.push_back({.name = "unseen-relaxed-flush",
+                         .writer = server,
+                         .noticed_at = watched_time_ + 3s,
+                         .process = world_.servers[server].process->started,
+                         .is_only_for_writer = true});
+}
+
+// A node that is running has an earlier ping, which may be less than an interval older than the crash.
+void Judge::note_opening_by_sql(Host server) {
+  is_opened_by_sql_ = world_.servers[server].process->settings.semi_sync_source == 0;
+  if (!is_opened_by_sql_) return;
+  bool is_watched = false;
+  for (Host node = first_node; node < host_count; ++node) is_watched |= world_.state(node) != HostState::down;
+  exceptions_.push_back({.name = "unseen-opening-without-semi-sync",
+                         .writer = server,
+                         .noticed_at = watched_time_ + 3s,
+                         .process = world_.servers[server].process->started,
+                         .excuses_verdict = is_watched});
+}
+
+// The leader can see the deletion until the replica connects, and the replica then fetches everything again.
+void Judge::note_relay_log_deletion() {
+  unprotected_at_ = committing_time_;
+}
+
+const Judge::Exception* Judge::exception_for(std::size_t row) const {
+  const auto found = std::ranges::find_if(
+      exceptions_, [row](const Exception& each) { return !each.is_only_for_writer && each.rows.test(row); });
+  return found == exceptions_.end() ? nullptr : &*found;
+}
+
+// Under "lose", a successor needs only what the servers within the leader's reach have.
+void Judge::give_up_unreachable_commits(Host successor) {
+  auto lost = acknowledged_ & ~world_.servers[successor].rows;
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    if (world_.now - unreadable_at_[host] > time_to_notice) lost &= ~received_rows(world_.servers[host]);
+  }
+  if (lost.none()) return;
+  report_("exception:durability-lose", fmt::format("{} lacks {} acknowledged rows", name_of(successor), lost.count()));
+  acknowledged_ &= ~lost;
+}
+
+// The run goes on after a loss by a documented limit, without the lost rows.
+void Judge::check_rows(Host server) {
+  const auto missing = acknowledged_ & ~world_.servers[server].rows;
+  if (missing.none()) return;
+  const auto details = fmt::format("{} commits without {} acknowledged rows", name_of(server), missing.count());
+  auto unexcused = missing;
+  for (const auto& each : exceptions_) {
+    if ((each.is_only_for_writer && each.writer != server) || (unexcused & each.rows).none()) continue;
+    unexcused &= ~each.rows;
+    report_("exception:" + each.name, details);
+  }
+  acknowledged_ &= ~missing;
+  has_lost_commits_ = has_lost_commits_ || unexcused.any();
+  if (unexcused.any()) report_("lost-commit", details);
+}
+
+void Judge::committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
+  commits_.push_back({transaction, world_.now});
+  for (auto& each : exceptions_) {
+    if (each.writer == server && each.process == world_.servers[server].process->started &&
+        (each.is_only_for_writer || replicas.empty()))
+      each.rows.set(transaction.row);
+  }
+  // An acknowledgement that was on its way may reach an old master, whose successor has that commit.
+  if (server != writer_ && world_.servers[writer_].rows.test(transaction.row)) {
+    acknowledged_.set(transaction.row);
+    return;
+  }
+  check_record(server, replicas);
+  if (server != writer_) {
+    const auto* const exception = exception_for(transaction.row);
+    const bool is_unfenced = may_lose() && (was_restored_ || world_.now - unreadable_at_[server] <= time_to_notice);
+    if (exception != nullptr || is_unfenced) {
+      return report_("exception:" + (is_unfenced ? "durability-lose" : exception->name),
+                     fmt::format("old master {} commits", name_of(server)));
+    }
+  }
+  committed_at_ = world_.now;
+  acknowledged_.set(transaction.row);
+  check_rows(server);
+}
+
+// A provisional verdict counts too, for as long as it is shown.
+void Judge::check_certificates() {
+  for (const auto& [uid, recovery] : recoveries_) {
+    if (!is_lossless(recovery)) continue;
+    const auto certificate = topology::recovery::read_certificate(recovery.certificate).value();
+    const auto master = server_at(certificate.master.hostname);
+    const auto returned = std::ranges::find_if(openings_, [&](const auto& each) {
+      return each.first == master && start_of_run + each.second > recovery.started_at;
+    });
+    const auto details = fmt::format("the successor of {} lacked an acknowledged commit", name_of(master));
+    for (auto commit = commits_.rbegin(); commit != commits_.rend(); ++commit) {
+      if (commit->transaction.origin != master || (returned != openings_.end() && commit->at >= returned->second))
+        continue;
+      if (covers(world_.options.vendor, certificate.successor_set.to_string(), commit->transaction)) break;
+      const auto* const exception = exception_for(commit->transaction.row);
+      report_(exception != nullptr && exception->excuses_verdict ? "exception:false-lossless" : "false-lossless",
+              details);
+    }
+  }
+}
+
+bool Judge::is_lossless(const topology::supervisor::Recovery& recovery) const {
+  const auto stored = topology::recovery::read_certificate(recovery.certificate);
+  return stored &&
+         certificate_at(*stored, start_of_run + world_.now).verdict == topology::recovery::CertificateVerdict::lossless;
+}
+
+}  // namespace simulation
