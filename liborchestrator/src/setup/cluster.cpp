@@ -32,16 +32,17 @@ Configuration with_login(const Options& options, const mysql::Credentials& login
   return configuration;
 }
 
-// Debian's root logs in only over the socket.
+// Debian's root logs in only over the socket. Debian also gives a host's own name a loopback address, so a server on
+// this host sees the login come from 127.0.0.1.
 std::string login_advice(const topology::Error& error) {
   constexpr unsigned host_not_allowed = 1130;
   if (error.code != topology::Errc::access_denied && error.number != host_not_allowed) {
     return "";
   }
   return "\nIf no administrator can log in over the network, run this as root on the master, with this host's address "
-         "and a "
-         "password, and add --user dba:\n  CREATE USER 'dba'@'ADDRESS' IDENTIFIED BY 'PASSWORD';\n"
-         "  GRANT ALL ON *.* TO 'dba'@'ADDRESS' WITH GRANT OPTION;";
+         "and a password, and add --user dba. The second account is for a server on this host.\n"
+         "  CREATE USER 'dba'@'ADDRESS' IDENTIFIED BY 'PASSWORD', 'dba'@'127.0.0.1' IDENTIFIED BY 'PASSWORD';\n"
+         "  GRANT ALL ON *.* TO 'dba'@'ADDRESS', 'dba'@'127.0.0.1' WITH GRANT OPTION;";
 }
 
 topology::DiscoveryPolicy on_request(const Configuration& configuration, const std::vector<InstanceKey>& ignored) {
