@@ -179,6 +179,7 @@ TEST_CASE("a diverged MariaDB master is rebuilt by a hook, whose result is verif
         "[" + e2e::quoted("sh " + script.string() + " {failedHost} {failedPort} {successorHost} {successorPort}") +
             "]"}});
   diverge(shop);
+  CHECK_THAT(shop.order("rebuild", {1}, "?force=true"), Contains("run switchover first") && !Contains("--force"));
   CHECK_THAT(shop.order("rebuild", {0}), Contains("would destroy transactions"));
   CHECK_THAT(shop.order("rebuild", {0}, "?accept-data-loss=true"), StartsWith(R"({"Code":"ERROR")"));
   CHECK(sandbox::replication_status(shop[0]).empty());
