@@ -62,17 +62,18 @@ class AddReplica final : public Plan::Work {
       return settings.error();
     }
     const auto& lines = settings->option_lines.at(key());
+    needs_lines_ = !lines.empty();
     if (is_member()) {
       add(settings->steps);
     } else if (needs_restart(lines)) {
       return failure("{} needs settings that take a restart; nothing was changed.\n{}", name(),
-                     describe_option_lines(key(), lines, "then restart it"));
+                     describe_option_lines(*settings, key(), "then restart it"));
     } else if (done = add_steps(*filling, settings->steps); !done) {
       return done.error();
     }
     return Plan{
         describe(*filling) +
-            describe_option_lines(key(), lines, needs_restart(lines) ? "then restart it" : "no restart is needed"),
+            describe_option_lines(*settings, key(), needs_restart(lines) ? "then restart it" : "no restart is needed"),
         shown_steps(), settings->option_lines, nullptr};
   }
 
@@ -88,9 +89,9 @@ class AddReplica final : public Plan::Work {
         channel == nullptr || !channel->is_replicating()) {
       return failure("{} does not replicate; orchestrator-client status says why", name());
     }
-    print(fmt::format(
-        "\n{} is a replica of {}. Edit its option file, and watch it catch up:\n  orchestrator-client status {}\n",
-        name(), topology::log_text(wanted_.cluster), topology::shell_word(wanted_.cluster)));
+    print(fmt::format("\n{} is a replica of {}. {} it catch up:\n  orchestrator-client status {}\n", name(),
+                      topology::log_text(wanted_.cluster), needs_lines_ ? "Edit its option file, and watch" : "Watch",
+                      topology::shell_word(wanted_.cluster)));
     return {};
   }
 
@@ -207,6 +208,7 @@ class AddReplica final : public Plan::Work {
   Installation installation_;
   InstanceKey master_;  // by the leader's name for it
   NewServer server_;
+  bool needs_lines_ = false;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "setup/cluster.hpp"
 #include "setup/new_server.hpp"
@@ -44,7 +45,9 @@ struct SettingsPlan {
   std::string semi_sync;   // what was chosen, for people
   std::string durability;  // for the Clusters entry; "" without one
   Steps steps;
-  OptionLines option_lines;
+  OptionLines option_lines;  // without those that the server has started with
+  // For these variables a statement has hidden what the option file says.
+  std::map<InstanceKey, std::set<std::string>> set_at_runtime;
 };
 [[nodiscard]] Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options);
 // For one server that is to be like the master. The steps refer to `server`.
@@ -53,7 +56,7 @@ struct SettingsPlan {
 
 [[nodiscard]] bool needs_restart(const OptionLines::mapped_type& lines);
 // "" without lines.
-[[nodiscard]] std::string describe_option_lines(const InstanceKey& server, const OptionLines::mapped_type& lines,
+[[nodiscard]] std::string describe_option_lines(const SettingsPlan& plan, const InstanceKey& server,
                                                 std::string_view restart);
 
 // Why CLONE cannot copy the master's tables; "" if it can.

@@ -17,6 +17,16 @@ using topology::supervisor::should_acknowledge;
 
 constexpr auto endless_timeout = topology::endless_semi_sync_timeout;
 constexpr std::chrono::milliseconds usual_timeout{10'000};
+constexpr std::string_view loose_prefix = "loose_";
+
+// The variables that have been set by an option or by a statement.
+constexpr auto mariadb_origins_query =
+    "SELECT LOWER(VARIABLE_NAME) AS name, GLOBAL_VALUE AS value, GLOBAL_VALUE_ORIGIN AS origin "
+    "FROM information_schema.SYSTEM_VARIABLES WHERE GLOBAL_VALUE_ORIGIN IN ('CONFIG', 'COMMAND-LINE', 'SQL')";
+constexpr auto mysql_origins_query =
+    "SELECT VARIABLE_NAME AS name, VARIABLE_VALUE AS value, VARIABLE_SOURCE AS origin "
+    "FROM performance_schema.variables_info JOIN performance_schema.global_variables USING (VARIABLE_NAME) "
+    "WHERE VARIABLE_SOURCE <> 'COMPILED'";
 
 bool is_acker(const Instance& server, const Instance& master) {
   return server.master_key() == master.key && should_acknowledge(server, master) &&
@@ -232,11 +242,29 @@ class SettingsPlanner {
     if (timeout_) {
       add_semi_sync_lines(server, future.semi_sync);
     }
+    drop_lines_from_start(server);
     // A new MySQL server with the same file has no plugins yet, and would not start with their variables.
     for (auto& line : lines) {
-      line.name.insert(0, !server.version.is_mariadb() && line.name.starts_with("rpl_semi_sync_") ? "loose_" : "");
+      line.name.insert(0, !server.version.is_mariadb() && line.name.starts_with("rpl_semi_sync_") ? loose_prefix : "");
     }
     return {};
+  }
+
+  // MySQL 5.7 does not tell where a value comes from, so it keeps all its lines.
+  void drop_lines_from_start(const Instance& server) {
+    auto& lines = plan_.option_lines[server.key];
+    auto& set_at_runtime = plan_.set_at_runtime[server.key];
+    const auto rows =
+        cluster_.query(server.key, server.version.is_mariadb() ? mariadb_origins_query : mysql_origins_query);
+    for (std::size_t at = 0; rows && at < rows->size(); ++at) {
+      const auto row = rows->row(at);
+      if (row.text("origin") == "SQL" || row.text("origin") == "DYNAMIC") {
+        set_at_runtime.emplace(row.text("name"));
+      } else {
+        std::erase_if(
+            lines, [&](const auto& line) { return line.name == row.text("name") && line.value == row.text("value"); });
+      }
+    }
   }
 
   // Under `wait` the leader enables a replica's role after storing it. Before 10.6.19, 10.11.9 and 11.4.3, MariaDB also
@@ -301,13 +329,17 @@ bool needs_restart(const OptionLines::mapped_type& lines) {
   return std::ranges::count(lines, ServerSetting::Effect::at_restart, &ServerSetting::effect) > 0;
 }
 
-std::string describe_option_lines(const InstanceKey& server, const OptionLines::mapped_type& lines,
-                                  std::string_view restart) {
+std::string describe_option_lines(const SettingsPlan& plan, const InstanceKey& server, std::string_view restart) {
+  const auto& lines = plan.option_lines.at(server);
   auto text = fmt::format("\nAdd to the option file of {} ({}):\n  [mysqld]\n", topology::log_text(server.to_string()),
                           restart);
   for (const auto& line : lines) {
-    text += fmt::format("  {}={}{}\n", line.name, line.value,
-                        line.effect == ServerSetting::Effect::at_restart ? "  # needs a restart" : "");
+    const auto variable = line.name.substr(line.name.starts_with(loose_prefix) ? loose_prefix.size() : 0);
+    const auto* const note = line.effect == ServerSetting::Effect::at_restart ? "  # needs a restart"
+                             : plan.set_at_runtime.at(server).contains(variable)
+                                 ? "  # unless the file has it; SET GLOBAL hides that"
+                                 : "";
+    text += fmt::format("  {}={}{}\n", line.name, line.value, note);
   }
   return lines.empty() ? "" : text;
 }

@@ -104,7 +104,7 @@ std::string describe_option_files(const Cluster& cluster, const SettingsPlan& pl
     const auto* const restart = !needs_restart(lines)          ? "no restart is needed"
                                 : &server == &cluster.master() ? "restart it once it is a replica"
                                                                : "then restart it";
-    text += describe_option_lines(server.key, lines, restart);
+    text += describe_option_lines(plan, server.key, restart);
   }
   return text;
 }
@@ -116,15 +116,14 @@ std::string describe_next(const Options& options) {
   const std::string install = "install -m 0640 -g orchestrator ";
   if (options.nodes.empty()) {
     return fmt::format(
-        "\nNext, edit the option files and restart the replicas that need it. Then start orchestrator:\n"
+        "\nNext, start orchestrator:\n"
         "  orchestrator -config {0} http\n"
         "or, from the package:\n  {1}{0} /etc/ && systemctl restart orchestrator\n"
         "and see the result:\n  orchestrator-client status\n",
         file("orchestrator.conf.json"), install);
   }
   return fmt::format(
-      "\nNext, edit the option files and restart the replicas that need it. Keep {0} in a safe place. Copy each node's "
-      "directory to its host, and run there:\n"
+      "\nKeep {0} in a safe place. Copy each node's directory to its host, and run there:\n"
       "  {1}-D -t {2} ca.pem node.pem node.key{4}\n  {1}orchestrator.conf.json /etc/ && systemctl restart "
       "orchestrator\n"
       "Then see the result:\n  . {3} && orchestrator-client status\n",
@@ -182,12 +181,15 @@ class ProtectCluster final : public Plan::Work {
       return failure("all steps are done, but {}. {}, then run setup again", log_text(verified.error().context),
                      restarts ? "Edit the option files and restart the replicas that need it" : "Correct that");
     }
+    if (std::ranges::any_of(settings_.option_lines, [](const auto& each) { return !each.second.empty(); })) {
+      print("\nAdd the lines above to the option files, and restart the replicas that need it.\n");
+    }
     switch (enrollment_.way) {
       case Way::new_files:
         print((files_.carried.empty() ? "" : keeping_state) + describe_next(options));
         break;
       case Way::next_start:
-        print("\nNext, edit the option files, and start orchestrator.\n");
+        print("\nNext, start orchestrator.\n");
         break;
       case Way::commands:
         return protect_now();
@@ -232,10 +234,8 @@ class ProtectCluster final : public Plan::Work {
           "{}, then run setup again",
           options.alias, log_text(done.error().message), enrollment_.installation.file.string());
     }
-    print(
-        fmt::format("\nCluster {0} is protected now. Edit the option files, and see the result:\n  orchestrator-client "
-                    "status {0}\n",
-                    options.alias));
+    print(fmt::format("\nCluster {0} is protected now. See the result:\n  orchestrator-client status {0}\n",
+                      options.alias));
     return {};
   }
 

@@ -1,5 +1,7 @@
 // From replicating servers to a takeover and a failover without loss, with what `orchestrator setup` writes.
 #include <future>
+#include <regex>
+#include <sstream>
 
 #include "routine/newcomer.hpp"
 
@@ -36,7 +38,8 @@ void check_three_commands(sandbox::Flavour flavour) {
   const auto repeated = user.setup({"--apply"});
   CHECK(repeated.exit_status == 0);
   CHECK_THAT(repeated.output, Contains("Dry runs of a rejoin and a rebuild have passed"));
-  CHECK_THAT(repeated.output, Contains("sync_binlog=1") && Contains("_timeout=4294967295"));
+  // The master has not been restarted, so it cannot tell that its file has the lines.
+  CHECK_THAT(repeated.output, Contains("sync_binlog=1  # unless the file has it") && Contains("_timeout=4294967295"));
   user.start_node(user.here + "/out");
   REQUIRE(user.shows("status", "semi-sync  yes"));
   for (std::size_t number = 1; number < servers.size(); ++number) {
@@ -54,6 +57,22 @@ void check_three_commands(sandbox::Flavour flavour) {
   CHECK(user.shows("audit-recovery", "LOSSLESS"));
 }
 
+void check_lines_after_restart(sandbox::Flavour flavour) {
+  Newcomer user(flavour);
+  auto& replica = user.cluster.servers[1];
+  const std::vector<std::string> flags{"--account", "guard", "--observe", "0"};
+  Newcomer::edit_option_file(user.setup({"--account", "guard", "--observe", "0", "--apply"}).output, replica);
+  const auto heading = "Add to the option file of " + replica.endpoint();
+  CHECK_THAT(user.setup(flags).output, Contains(heading));
+  replica.restart();
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(replica, user.cluster.servers[0]); }, patience));
+  CHECK_THAT(user.setup(flags).output, Contains("Nothing was changed") && !Contains(heading));
+
+  std::ofstream(replica.directory() / "my.cnf", std::ios::app) << "sync_binlog=2\n";
+  replica.restart();
+  CHECK_THAT(user.setup(flags).output, Contains(heading + " (no restart is needed):\n  [mysqld]\n  sync_binlog=1\n\n"));
+}
+
 }  // namespace
 
 TEST_CASE("Three commands protect a MariaDB cluster") {
@@ -62,6 +81,30 @@ TEST_CASE("Three commands protect a MariaDB cluster") {
 
 TEST_CASE("Three commands protect a MySQL cluster", "[.][mysql]") {
   check_three_commands(sandbox::Flavour::mysql);
+}
+
+TEST_CASE("setup does not ask MariaDB again for option lines") {
+  check_lines_after_restart(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("setup does not ask MySQL again for option lines", "[.][mysql]") {
+  check_lines_after_restart(sandbox::Flavour::mysql);
+}
+
+TEST_CASE("the administrator that setup advises can log in to a server on the same host") {
+  Newcomer user(sandbox::Flavour::mariadb);
+  auto& servers = user.cluster.servers;
+  std::ofstream(user.here + "/login.cnf") << "[client]\nuser = dba\npassword = PASSWORD\n";
+  const auto refused = user.setup({"--account", "guard"});
+  REQUIRE(refused.exit_status == 1);
+  std::istringstream advice(std::regex_replace(refused.errors, std::regex("ADDRESS"), "192.0.2.1"));
+  for (std::string line; std::getline(advice, line);) {
+    if (line.starts_with("  ")) servers[0].execute(line);
+  }
+  for (const std::size_t replica : {1U, 2U}) {
+    REQUIRE(support::wait_until([&] { return sandbox::caught_up(servers[replica], servers[0]); }, patience));
+  }
+  CHECK(user.setup({"--account", "guard", "--apply"}).exit_status == 0);
 }
 
 TEST_CASE("a restored copy of a MariaDB master is attached only when its position has been set") {
