@@ -77,3 +77,14 @@ TEST_CASE("the end of the line tells a takeover from a crash, and who asked", "[
       shown_recoveries(list),
       Catch::Contains("DeadMaster of db1:3306: db2:3306 has taken its place (planned takeover, requested by alice)\n"));
 }
+
+TEST_CASE("a terminal calls neither a switchover nor a restart by its analysis code", "[client]") {
+  auto list = decoded_list<orchestrator::RecoverySummary>(
+      recovery(R"("IsSuccessful":true,"RecoveryEndTimestamp":"2026-12-18 19:05:13")"));
+  CHECK_THAT(recovery_lines(list, CauseAs::words), Catch::Contains("shop: DeadMaster of db1:3306: "));
+  list.front().cause = "NoWriteableMasterStructureWarning";
+  CHECK_THAT(recovery_lines(list, CauseAs::words), Catch::Contains("shop: read-only state of db1:3306: "));
+  CHECK_THAT(recovery_lines(list), Catch::Contains("shop: NoWriteableMasterStructureWarning of db1:3306: "));
+  list.front().kind = "Takeover";
+  CHECK_THAT(recovery_lines(list, CauseAs::words), Catch::Contains("shop: switchover of db1:3306: "));
+}

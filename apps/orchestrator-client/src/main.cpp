@@ -80,13 +80,13 @@ int report(const Failure& failure) {
 
 // Ends only when its output is gone. A terminal shows the latest result alone.
 int watch(const Options& options) {
-  const bool is_terminal = isatty(STDOUT_FILENO) != 0;
   for (std::chrono::steady_clock::time_point next;; std::this_thread::sleep_until(next)) {
     next = std::chrono::steady_clock::now() + std::chrono::seconds(2);
     const auto output = run(options);
     const std::string problem =
         output || options.json || output.error().message.empty() ? "" : output.error().message + "\n";
-    if (!print((is_terminal ? "\x1b[H\x1b[2J" : "") + (output ? *output : output.error().output) + problem + "\n")) {
+    if (!print((options.is_terminal ? "\x1b[H\x1b[2J" : "") + (output ? *output : output.error().output) + problem +
+               "\n")) {
       return EXIT_FAILURE;
     }
   }
@@ -116,6 +116,7 @@ int main(int count, char* arguments[]) try {
   }
   for (const std::size_t secret : options->secret_arguments) overwrite(arguments[secret + 1]);
   if (isatty(STDERR_FILENO) != 0) options->progress = true;
+  options->is_terminal = isatty(STDOUT_FILENO) != 0;
   if (options->watch && can_be_watched(*options)) return watch(*options);
   const auto output = run(*options, complain);
   if (!output) return report(output.error());

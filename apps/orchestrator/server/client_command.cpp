@@ -158,6 +158,7 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
   if (!options) return fatal(options.error().message);
   options->command = command.name;
   options->progress = isatty(STDERR_FILENO) != 0;
+  options->is_terminal = isatty(STDOUT_FILENO) != 0;
   std::optional<TemporaryServer> temporary;
   std::filesystem::path owner_socket;
   const auto own = own_command(command.name);

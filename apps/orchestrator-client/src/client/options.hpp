@@ -77,6 +77,7 @@ struct Options {
   bool strict = false;
   bool force = false;
   bool progress = false;
+  bool is_terminal = false;  // standard output is one
   bool json = false;
   bool watch = false;
   Dialect dialect = Dialect::client;

@@ -30,6 +30,12 @@ std::string request_of(const RecoverySummary& recovery) {
   return what.empty() ? "" : escaped(" (" + what + (who.empty() ? "" : ", requested by " + who) + ")");
 }
 
+std::string cause_of(const RecoverySummary& recovery, CauseAs cause) {
+  if (cause == CauseAs::words && recovery.kind == "Takeover") return "switchover";
+  if (cause == CauseAs::words && recovery.cause == "NoWriteableMasterStructureWarning") return "read-only state";
+  return recovery.is_forced ? "forced failover" : escaped(recovery.cause);
+}
+
 using StepRow = std::array<std::string, 4>;
 
 // The outcome of a step is recorded without a name, as "freeze: 2 of 2 receivers are stopped (after 35 ms)".
@@ -49,10 +55,10 @@ StepRow step_row(const RecoveryDetails::Step& step) {
 }
 
 // "2026-12-18 19:05:12 UTC shop: DeadMaster of db1:3306: db2:3306 has taken its place"
-std::string lines_of(const RecoverySummary& recovery) {
+std::string lines_of(const RecoverySummary& recovery, CauseAs cause) {
   std::string lines = topology::timestamp(recovery.started_at) + " UTC " + escaped(recovery.cluster_alias) + ": " +
-                      (recovery.is_forced ? "forced failover" : escaped(recovery.cause)) + " of " +
-                      key_text(recovery.failed) + ": " + outcome_of(recovery) + request_of(recovery) + "\n";
+                      cause_of(recovery, cause) + " of " + key_text(recovery.failed) + ": " + outcome_of(recovery) +
+                      request_of(recovery) + "\n";
   if (recovery.verdict) {
     lines += "  " + std::string(to_string(*recovery.verdict));
     lines += recovery.is_provisional ? " (provisional until " + escaped(recovery.provisional_until) + "): " : ": ";
@@ -94,9 +100,9 @@ std::string recovery_step_table(const std::vector<RecoveryDetails::Step>& steps)
   return lines;
 }
 
-std::string recovery_lines(const std::vector<RecoverySummary>& recoveries) {
+std::string recovery_lines(const std::vector<RecoverySummary>& recoveries, CauseAs cause) {
   std::string lines;
-  for (const auto& recovery : recoveries) lines += lines_of(recovery);
+  for (const auto& recovery : recoveries) lines += lines_of(recovery, cause);
   return lines;
 }
 

@@ -65,7 +65,8 @@ std::string show_audit(const Invocation& in) {
 
 std::string show_recoveries(const Invocation& in) {
   return recovery_lines(
-      in.api.wait(in.options.alias.empty() ? in.api.recoveries() : in.api.recoveries_of(in.options.alias)));
+      in.api.wait(in.options.alias.empty() ? in.api.recoveries() : in.api.recoveries_of(in.options.alias)),
+      in.options.is_terminal ? CauseAs::words : CauseAs::code);
 }
 
 struct TypedRow {
