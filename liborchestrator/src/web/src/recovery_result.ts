@@ -24,6 +24,7 @@ export const isForced = ({ AnalysisEntry: entry }: Recovery): boolean => Boolean
 
 export function causeOf(recovery: Recovery): string {
   if (isTakeover(recovery)) return 'Switchover';
+  if (recovery.AnalysisEntry.Analysis === 'NoWriteableMasterStructureWarning') return 'Read-only master';
   return isForced(recovery) ? 'Forced by an operator' : words(recovery.AnalysisEntry.Analysis);
 }
 

@@ -1,7 +1,16 @@
 // Turns values into short texts.
-import type { ClusterInfo, Key } from './api_types.ts';
+import type { AuditLine, ClusterInfo, Key } from './api_types.ts';
 
 export const nameOf = (key: Key | null): string => (key?.Hostname ? `${key.Hostname}:${key.Port}` : '');
+
+// The server records no actor for its own work. Empty for a request without a login.
+export const actorOf = (line: Pick<AuditLine, 'Actor' | 'AuditType'>): string => line.Actor || (/^(automatic|protection|recover-dead)-/.test(line.AuditType) ? 'orchestrator' : '');
+
+// The completed share of a copy, from a line such as "copied 120 of about 480 MiB". The total is an estimate.
+export function progressOf(message = ''): number | undefined {
+  const [, done, total] = /^copied (\d+) of (?:about )?([1-9]\d*)/.exec(message) ?? [];
+  return total ? Math.min(1, Number(done) / Number(total)) : undefined;
+}
 
 export function count(number: number, one: string, many = `${one}s`): string {
   return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;

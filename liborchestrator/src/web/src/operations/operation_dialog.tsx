@@ -31,6 +31,7 @@ function titleOf({ operation, instance, destination }: OperationRequest): string
   return `${entryOf(operation).label}: ${nameOf(instance)}${destination ? `, from ${nameOf(destination)}` : ''}`;
 }
 
+// The engine calls every step "apply" that has no name of its own.
 export function Steps({ steps, isRunning = false }: { steps: OperationStep[]; isRunning?: boolean }) {
   if (steps.length === 0) return null;
   return (
@@ -38,7 +39,7 @@ export function Steps({ steps, isRunning = false }: { steps: OperationStep[]; is
       {steps.map((step, at) => (
         <li key={at}>
           <Symbol level={step.Failed ? 'critical' : isRunning && at === steps.length - 1 ? 'notice' : 'ok'} />
-          <span><strong>{words(step.Name)}</strong> {step.Key && <Host of={step.Key} />} {step.Message}</span>
+          <span>{step.Name !== 'apply' && <strong>{words(step.Name)}</strong>} {step.Key && <Host of={step.Key} />} {step.Message}</span>
         </li>
       ))}
     </ol>

@@ -9,7 +9,7 @@ import { Empty, entriesPerPage, Heading, Loaded, Pager, Time } from '../parts/pa
 import { Table } from '../parts/table.tsx';
 import { useResource } from '../resource.ts';
 import { ask, messageOf } from '../server.ts';
-import { count, dayAndClock, nameOf, zone } from '../text.ts';
+import { actorOf, count, dayAndClock, nameOf, zone } from '../text.ts';
 
 type Filter = Listing['filter'];
 
@@ -108,7 +108,7 @@ export function AuditPage({ listing: { page, filter } }: { listing: Listing }) {
                 keyOf={(line) => line.AuditId}
                 columns={{
                   Time: (line) => <Time at={line.AuditTimestamp} />,
-                  Who: (line) => line.Actor || <span class="quiet">unknown</span>,
+                  Who: (line) => actorOf(line) || <span class="quiet">unknown</span>,
                   What: (line) => line.AuditType,
                   Cluster: (line) => line.ClusterAlias || line.ClusterName,
                   Instance: (line) => nameOf(line.AuditInstanceKey) && <span class="host">{nameOf(line.AuditInstanceKey)}</span>,

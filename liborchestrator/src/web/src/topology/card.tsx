@@ -2,7 +2,7 @@
 import { shortName } from '../display.ts';
 import type { Drop } from '../operations/moves.ts';
 import { Symbol } from '../parts/symbol.tsx';
-import { count } from '../text.ts';
+import { count, progressOf } from '../text.ts';
 import { errorOf, marksOf, roleOf, settingsOf, stateOf, valuesOf } from './instance_state.ts';
 import { cardHeight, type Place } from './layout.ts';
 
@@ -23,7 +23,9 @@ export function Card({ instance, name, level, replicas, hidden, x, y, width, hue
   const state = stateOf(instance);
   const role = roleOf(instance);
   const marks = marksOf(instance);
-  const note = drop?.text ?? instance.note ?? instance.running?.Steps.at(-1)?.Message ?? (errorOf(instance) || settingsOf(instance));
+  const step = instance.running?.Steps.at(-1)?.Message;
+  const progress = progressOf(step);
+  const note = drop?.text ?? instance.note ?? step ?? (errorOf(instance) || settingsOf(instance));
   const isMaster = role === 'master' || role === 'primary' || (role === 'co-master' && !instance.ReadOnly);
   const classes = ['card', state.level, isMaster && 'master', hue !== undefined && 'tinted', isChanged && 'changed', instance.fence && 'former', drop && (drop.operation ? 'valid' : 'invalid')];
   return (
@@ -53,7 +55,7 @@ export function Card({ instance, name, level, replicas, hidden, x, y, width, hue
         {Object.entries(valuesOf(instance)).map(([label, value]) => value && <span key={label} data-label={label} data-value={value}>{value} </span>)}
       </div>
       {note && <div class="card-note" title={note}>{note}</div>}
-      {instance.running && <progress aria-label="An operation is running" />}
+      {instance.running && <progress aria-label="An operation is running" value={progress} />}
       {replicas > 0 && (
         <span
           class="fold"

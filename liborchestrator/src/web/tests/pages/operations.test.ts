@@ -275,6 +275,8 @@ test('an old master with a transaction of its own is rebuilt only after that is 
     await dialog().getByText('copied 1 of 2 rows').waitFor();
     await press('Close');
     await card(first).filter({ hasText: /rebuilding.*copied 1 of 2 rows/ }).waitFor();
+    expect(await card(first).getByRole('progressbar').getAttribute('value')).toBe('0.5');
+    expect(await page.locator('.panel.running').innerText()).not.toContain('Apply');
     await expectAccessible(page, 'rebuilding');
     await page.setViewportSize({ width: 1440, height: 1000 });
   } finally {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { duration, words } from '../../src/text.ts';
+import { actorOf, duration, progressOf, words } from '../../src/text.ts';
 
 test.each([
   [35, '35 ms'],
@@ -21,4 +21,23 @@ test.each([
   ['save-evidence', 'Save evidence'],
 ])('%s reads %s', (code, text) => {
   expect(words(code)).toBe(text);
+});
+
+test.each([
+  ['automatic-repair', '', 'orchestrator'],
+  ['protection-lost', '', 'orchestrator'],
+  ['recover-dead-master', '', 'orchestrator'],
+  ['recover', '', ''],
+  ['rebuild', 'ann', 'ann'],
+])('an audit line %s with the actor "%s" is by "%s"', (type, actor, shown) => {
+  expect(actorOf({ AuditType: type, Actor: actor })).toBe(shown);
+});
+
+test.each([
+  ['copied 120 of about 480 MiB', 0.25],
+  ['copied 500 of about 480 MiB', 1],
+  ['copied 0 of about 0 MiB', undefined],
+  ['preparing the copy', undefined],
+])('the progress of "%s" is %s', (message, share) => {
+  expect(progressOf(message)).toBe(share);
 });
