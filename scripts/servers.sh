@@ -59,11 +59,12 @@ print_one_line_source() {
     }' "$1"
 }
 
-# find_mirror: prints "URI<tab>OPTIONS" of the archive this machine installs Debian from.
+# find_mirror [SUITE]: prints "URI<tab>OPTIONS" of the archive this machine installs Debian from, or that suite.
+# shellcheck disable=SC2120 # tests/hosts names a suite
 find_mirror() {
   local codename file found
   # shellcheck source=/dev/null
-  codename=$(. /etc/os-release && printf '%s' "${VERSION_CODENAME:-}")
+  codename=${1:-$(. /etc/os-release && printf '%s' "${VERSION_CODENAME:-}")}
   for file in /etc/apt/sources.list.d/*.sources; do
     [[ -r $file ]] || continue
     found=$(print_deb822_source "$file" "$codename")
