@@ -69,6 +69,7 @@ const titles: Record<GroupReport['Findings'][number]['Kind'], string> = {
   'unlisted-voter': 'Voter not in RaftNodes',
   'not-a-member': 'Not a member',
   'low-space': 'Low on space',
+  'no-quorum': 'Cannot write',
   'other-settings': 'Other settings',
   'login-refused': 'Login refused',
   'certificate-expiry': 'Certificate expires',
