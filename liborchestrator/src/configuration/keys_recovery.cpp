@@ -76,8 +76,7 @@ constexpr Key recovery_keys[] = {
         "RecoveryPeriodBlockSeconds",
         "Time after a recovery within which the cluster is not recovered again. Unless this key is given, a lossless "
         "recovery under Durability wait or lose stops blocking when the new master has a semi-sync replica, up to "
-        "three "
-        "times in an hour."),
+        "three times in an hour."),
     recovery<&R::ignore_hostname_filters>("RecoveryIgnoreHostnameFilters", "Hosts that are never analysed."),
     recovery<&R::master_cluster_filters>(
         "RecoverMasterClusterFilters",
