@@ -4,7 +4,6 @@
 
 # The last byte of each address. The manual's HAProxy example has 192.0.2.5.
 declare -A NUMBER_OF=([db1]=1 [db2]=2 [db3]=3 [db4]=4 [app]=5)
-declare -A PROCESS_OF=() # the parent of each host's systemd
 
 fail() {
   echo "FAILED: $*" >&2
@@ -20,9 +19,9 @@ await() {
   done
 }
 
-init_of() { pgrep --parent "${PROCESS_OF[$1]}"; }
+init_of() { pgrep --parent "$(<"$work/$1/process")"; }
 
-is_off() { ! kill -0 "${PROCESS_OF[$1]}" 2>/dev/null; }
+is_off() { ! kill -0 "$(<"$work/$1/process")" 2>/dev/null; }
 
 # on HOST COMMANDS: runs shell commands as root, in root's home directory, with the variables of ~/.environment.
 on() {
@@ -67,7 +66,7 @@ power_on() {
     exec nsenter --net="/run/netns/$host" unshare --mount --uts --ipc --cgroup --pid --fork \
       "$source_dir/tests/hosts/boot.sh" "$host" "$(disk_of "$host")"
   ) </dev/null >>"$work/$host/console" 2>&1 &
-  PROCESS_OF[$host]=$!
+  echo $! >"$work/$host/process"
   disown
 }
 
@@ -107,7 +106,8 @@ reboot_host() {
 save_journals() {
   local host
   mkdir -p "$1"
-  for host in "${!PROCESS_OF[@]}"; do
+  for host in "${!NUMBER_OF[@]}"; do
+    [[ -e $work/$host/process ]] || continue
     chroot "$(disk_of "$host")" journalctl --directory /var/log/journal --output short-precise >"$1/$host.log" 2>&1 || true
     cat "$work/$host/console" >>"$1/$host.log"
   done

@@ -25,6 +25,7 @@ follow() {
   local commands shown
   commands=$(block "how-to/$2" "$3" "${4:-1}" sh | sed "${5:-}")
   shown=$(block "how-to/$2" "$3" "${4:-1}" text | sed "${5:-}")
+  echo "$SECONDS s: on $1: $2, $3"
   [[ -n $commands ]] || fail "$2 has no such commands under $3"
   { on "$1" "$commands" >"$work/output" 2>&1 </dev/null && is_shown "$(<"$work/output")" "${shown:-...}"; } ||
     fail "$2, $3: on $1, this command has failed or has printed something else:"$'\n'"$commands"$'\n'"$(<"$work/output")"
@@ -87,10 +88,12 @@ add_option_lines() {
 
 protect_cluster() {
   local host site='s/orc1,orc2,orc3/db1,db2,db3/; s/--alias shop/& --login-file dba.cnf/'
-  follow db1 protect.md '1. Read the plan' 1 "$site; /MariaDB/s/-log,/...,/; /^  read_only/d; s/(no restart.*/.../; /enable-semi-sync/d"
+  # The page shows the plan for servers that need no restart.
+  on db1 "$(block how-to/protect.md '1. Read the plan' 1 sh | sed "$site")" >"$work/output" </dev/null
   for host in "${NODES[@]}"; do add_option_lines "$host"; done
   for host in db2 db3; do on $host 'systemctl restart mariadb'; done
   follow db1 group.md 'Set up' 1 "$site"
+  ! grep 'option file of db[23]' "$work/output" || fail 'setup asks again for the lines that the replicas have started with'
   for host in db2 db3; do copy db1 $host $host; done
   for host in "${NODES[@]}"; do follow "$host" group.md 'Set up' 2 "1i cd $host"; done
   copy db1 app client.env ca.pem

@@ -75,7 +75,7 @@ begin() {
   echo "$SECONDS s: FAILOVER yes; the master is $(master), its successor $(status_column SUCCESSOR), the leader $(leader)"
 }
 
-has_rejoined_or_diverged() { is_healthy || client status shop 2>&1 | grep "orchestrator-client rebuild $1"; }
+has_rejoined_or_diverged() { is_healthy || [[ $(client status shop) == *"orchestrator-client rebuild $1"* ]]; }
 
 # Clients must write again while the host is off. If its server has logged a commit that no replica received, the
 # operator then rebuilds the server, as status advises.
@@ -208,7 +208,7 @@ follow_readme
 create_server db4
 boot db4
 prepare_copies "${servers[@]}" db4
-on app "$(<"$source_dir/tests/hosts/writer.sh")" >"$acknowledged" 2>"$work/writer_errors" </dev/null &
+on app bash <"$source_dir/tests/hosts/writer.sh" >"$acknowledged" 2>>"$work/app/console" &
 await is_healthy
 
 for scenario in "${SCENARIOS[@]}"; do
