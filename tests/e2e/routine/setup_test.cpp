@@ -68,6 +68,7 @@ void check_lines_after_restart(sandbox::Flavour flavour) {
   REQUIRE(support::wait_until([&] { return sandbox::caught_up(replica, user.cluster.servers[0]); }, patience));
   CHECK_THAT(user.setup(flags).output, Contains("Nothing was changed") && !Contains(heading));
 
+  if (flavour == sandbox::Flavour::mysql) replica.execute("RESET PERSIST sync_binlog");
   std::ofstream(replica.directory() / "my.cnf", std::ios::app) << "sync_binlog=2\n";
   replica.restart();
   CHECK_THAT(user.setup(flags).output, Contains(heading + " (no restart is needed):\n  [mysqld]\n  sync_binlog=1\n\n"));
