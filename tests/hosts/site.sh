@@ -75,7 +75,9 @@ begin() {
   echo "$SECONDS s: FAILOVER yes; the master is $(master), its successor $(status_column SUCCESSOR), the leader $(leader)"
 }
 
-has_rejoined_or_diverged() { is_healthy || [[ $(client status shop) == *"orchestrator-client rebuild $1"* ]]; }
+needs_rebuild() { [[ $(client status shop) == *"orchestrator-client rebuild $1"* ]]; }
+
+has_rejoined_or_diverged() { is_healthy || needs_rebuild "$1"; }
 
 # Clients must write again while the host is off. If its server has logged a commit that no replica received, the
 # operator then rebuilds the server, as status advises.
@@ -84,7 +86,7 @@ lose_host() {
   await_writes
   boot "$1"
   await has_rejoined_or_diverged "$1"
-  if ! is_healthy >/dev/null; then
+  if needs_rebuild "$1"; then
     client rebuild "$1" >/dev/null
     commands="rebuild $1"
   fi
