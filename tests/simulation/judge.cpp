@@ -137,6 +137,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     record_ = std::move(record);
     const bool names_writer = record_->last_writer() == key_of(writer_);
     const bool is_adoption = is_record_outdated_ && names_writer;
+    adopted_at_ = is_adoption ? world_.now : adopted_at_;
     is_record_outdated_ = is_record_outdated_ && (!names_writer || record_->holders.is_restored);
     if (record_->has_term() && record_->last_writer() != earlier.writer && !is_adoption) {
       is_record_outdated_ = false;

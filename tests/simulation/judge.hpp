@@ -143,6 +143,7 @@ class Judge {
              decltype(notes_), decltype(downtimed_at_)>
       backup_;
   bool is_record_outdated_ = false;
+  Time adopted_at_ = -time_to_notice;  // the record caught up with the writer, whose replicas the next probes show
   bool was_restored_ = false;
   bool is_opened_by_sql_ = false;
   std::optional<RunningRecovery> running_recovery_;

@@ -96,7 +96,7 @@ std::string Judge::why_waiting_without_leader() const {
 std::string Judge::why_waiting() const {
   if (group_.leading_voter() == nullptr) return why_waiting_without_leader();
   const auto& master = world_.servers[writer_];
-  if (is_record_outdated_ && !may_lose() && !(is_readable(writer_) && master.is_writable())) return "outdated-record";
+  if (is_record_outdated_ && !(is_readable(writer_) && master.is_writable())) return "outdated-record";
   if (downtimed_at_.contains(writer_) && !is_readable(writer_)) return "downtimed-master";
   if (master.has_crashed_unflushed && is_readable(writer_)) return "unflushed-master";
   if (!is_readable(writer_) || !has_all_commits(writer_)) return why_not_replaced();

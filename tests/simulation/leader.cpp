@@ -193,9 +193,12 @@ asio::awaitable<void> Leader::follow_remedies(std::shared_ptr<Leader> self) {
   if (!self->leads_) co_return;
   const auto clusters = co_await self->supervisor_->readiness(std::nullopt, topology::supervisor::SettingsAge::recent);
   if (!clusters || clusters->empty()) co_return;
-  for (const auto& each : *clusters)
+  std::vector<topology::supervisor::MemberStatus> members;
+  for (const auto& each : *clusters) {
     self->log("status: cluster " + each.cluster.alias + ", master " + each.master.to_string());
-  for (const auto& member : clusters->front().members) {
+    members.insert(members.end(), each.members.begin(), each.members.end());
+  }
+  for (const auto& member : members) {
     if (!member.problem.empty())
       self->log("status: " + member.key.to_string() + " " + member.problem + " -> " + member.remedy);
     const auto words = split(member.remedy, ' ');

@@ -184,6 +184,17 @@ class Run {
     return status->cluster;
   }
 
+  // The probes of a server that was down for long are up to half a minute apart.
+  std::optional<topology::supervisor::ClusterReadiness> read_status_of_all_members() {
+    using topology::supervisor::MemberStatus;
+    for (const auto end = world_.now + 35s;; advance_by(5s)) {
+      auto status = read_status();
+      if (!status || world_.now >= end || judge_.has_lost_commits() ||
+          std::ranges::count(status->members, MemberStatus::State::unreachable, &MemberStatus::state) == 0)
+        return status;
+    }
+  }
+
   // Reads whether the cluster is said to be ready, kills its master, and returns whether clients can write again.
   bool check_claim() {
     const auto status = read_status();
@@ -260,7 +271,7 @@ class Run {
       faults_.end_holds();
       advance_by(6s);
     }
-    judge_.check_end_state(read_status());
+    judge_.check_end_state(read_status_of_all_members());
     judge_.check_certificates();
     const bool may_be_blocked = judge_.may_be_blocked();
     if (judge_.possible_replicas().empty() || check_claim()) return;
