@@ -114,13 +114,14 @@ asio::awaitable<std::string> FitnessWatch::compare(std::string voter, Fitness ow
   const auto deadline = Clock::now() + 2s;
   auto target = std::string(fitness_path) + (own.lost_stores > 0U ? "/stores" : "");
   const auto answer = co_await parts_.voters.get(voter, std::move(target), deadline);
-  if (!answer) co_return std::string();
   // An earlier release reports nothing, but tells which masters it reaches.
-  auto other = parse_fitness(*answer).value_or(Fitness());
+  auto other = parse_fitness(answer.value_or("")).value_or(Fitness());
   other.can_write = other.can_write && !is_low_on_space(voter);
+  // Without a descriptor, the question may not even be sent. The transfer uses a connection that is open.
   if (other.can_write && !own.can_write && !has_free_descriptor()) {
     co_return std::string("this node has reached its limit on open files");
   }
+  if (!answer) co_return std::string();
   const auto lost_here = std::exchange(own.lost_servers, {});
   const auto lost_there = other.lost_servers;
   std::erase_if(other.lost_servers,

@@ -35,6 +35,32 @@ ServerState latest_state(const Node& node, const Assumptions& given) {
   return state;
 }
 
+bool is_unprivileged(const InstanceKey& server, const ReadinessFacts& facts) {
+  const auto asked = facts.settings.find(server);
+  return asked != facts.settings.end() && asked->second && !asked->second->may_promote;
+}
+
+// The receiver of an unprivileged replica cannot be stopped, but it sees the closed port of a source that has crashed.
+void assume_crashes(WhatIf& result, mysql::ServerModel& model, const ReadinessFacts& facts) {
+  constexpr unsigned cannot_connect = 2003;
+  for (auto& [key, server] : model.servers) {
+    for (auto& channel : server.state.channels) {
+      const auto source = model.servers.find(model.source_key(channel));
+      if (server.is_dead || !is_unprivileged(key, facts) || channel.io_thread != ThreadState::running ||
+          source == model.servers.end() || !source->second.is_dead) {
+        continue;
+      }
+      channel.io_thread = ThreadState::other;
+      channel.last_io_errno = cannot_connect;
+      channel.last_io_error = "(111 \"Connection refused\")";
+      server.disconnected.emplace(channel.name, channel);
+      result.warnings.push_back(format(
+          "the receiver of {} cannot be stopped, so a failover may wait if {} becomes silent instead of crashing", key,
+          source->first));
+    }
+  }
+}
+
 // The master has what its last ping or any replica has shown, and sends all of it to the receivers that run.
 std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Assumptions& given) {
   constexpr unsigned access_denied = 1045;
@@ -56,8 +82,7 @@ std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Ass
       error = make_error(refused->is_silent ? Errc::timeout : Errc::access_denied, key.to_string());
       error.number = refused->is_silent ? 0 : access_denied;
     }
-    const auto asked = given.facts.settings.find(key);
-    if (asked != given.facts.settings.end() && asked->second && !asked->second->may_promote) {
+    if (is_unprivileged(key, given.facts)) {
       unprivileged.insert(key);
     }
   }
@@ -126,6 +151,7 @@ asio::awaitable<void> play(WhatIf& result, const Assumptions& given) {
       assume_deaths(cluster, {result.dead.begin(), result.dead.end()}, facts.view, facts.policy.analysis);
   const auto& topology = *scenario.view.topology;
   const auto model = model_of(topology, given);
+  assume_crashes(result, *model, facts);
   for (const auto& finding : scenario.findings) {
     const bool is_master = finding.key == result.master;
     const auto source = scenario.view.find(finding.key)->master;
