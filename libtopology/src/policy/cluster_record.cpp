@@ -282,6 +282,11 @@ Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::st
   auto record = stored::from_text<ClusterRecord>(text);
   if (record && std::exchange(record->restoration, {}) != restoration && !restoration.empty() && record->has_term()) {
     record->holders.is_restored = true;
+    // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
+    record->started = {};
+    for (auto& replica : record->replicas) {
+      replica.started = {};
+    }
   }
   return record;
 }
