@@ -44,7 +44,7 @@ std::string text_of(const std::filesystem::path& file) {
 }
 
 // The column FAILOVER, once it has stayed the same for some seconds beside the symptom.
-bool read_claim(Deployment& sites, const std::string& symptom) {
+bool read_claim(Deployment& sites, const std::string& symptom, std::chrono::seconds steady) {
   using Clock = std::chrono::steady_clock;
   const std::regex pattern(symptom);
   std::string text;
@@ -58,7 +58,7 @@ bool read_claim(Deployment& sites, const std::string& symptom) {
         std::regex_search(text, pattern) && std::regex_search(text, column, std::regex(R"(\nshop .* (yes|no) )"));
     const auto now = shows_both ? column.str(1) : "";
     since = std::exchange(claim, now) == now ? since : Clock::now();
-    return shows_both && Clock::now() > since + 3s;
+    return shows_both && Clock::now() > since + steady;
   };
   const bool is_settled = within(60s, has_settled);
   say(text);
@@ -112,9 +112,9 @@ printf %s "$ORC_MASTER_IPV4" >"$0.master"
   sites.start(all_nodes);
 }
 
-void check_claim(Scene& scene, const std::string& symptom) {
+void check_claim(Scene& scene, const std::string& symptom, std::chrono::seconds steady) {
   auto& sites = scene.sites;
-  const bool claim = read_claim(sites, symptom);
+  const bool claim = read_claim(sites, symptom, steady);
   const auto master = sites.server(scene.master).endpoint();
   for (const auto& command : {"what-if --kill " + master, std::string("failover-readiness shop")}) {
     if ((sites.order(command).exit_status == 0) != claim) throw std::runtime_error("status disagrees with " + command);

@@ -21,7 +21,7 @@ void write_hosts_file(Deployment& sites, Site site, bool has_consul);
 
 // Waits until `status` shows the symptom, a regular expression, and kills the master. Throws unless all views
 // gave the same answer, and clients write through every target exactly if that answer was yes.
-void check_claim(Scene& scene, const std::string& symptom);
+void check_claim(Scene& scene, const std::string& symptom, std::chrono::seconds steady = std::chrono::seconds(3));
 
 // links.cpp: each breaks one link of a failover, and calls check_claim().
 [[nodiscard]] const std::vector<Fault>& broken_links();

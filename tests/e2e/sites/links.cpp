@@ -177,6 +177,8 @@ Fault link(std::string_view name, void (*strike)(Scene&)) {
 // clang-format off
 const std::vector<Fault>& broken_links() {
   constexpr auto refused = "could not log in";
+  // The symptom appears with the first server; the leader tries each one every 10 seconds.
+  static constexpr std::chrono::seconds all_tried{11};
   static const std::vector<Fault> links{
     link("nothing", [](Scene& s) { check_claim(s, "shop +ok"); }),
     link("disk-of-one-follower", [](Scene& s) { fill_disks(s, {followers(s)[0]}); check_claim(s, "low on disk"); }),
@@ -186,12 +188,12 @@ const std::vector<Fault>& broken_links() {
     link("descriptors-of-replicas", [](Scene& s) { exhaust_replicas(s, replicas(s)); check_claim(s, refused); }),
     link("descriptors-of-leader", [](Scene& s) { exhaust_descriptors(s, s.sites.node_process(s.leader)); await_other_leader(s); check_claim(s, "shop "); }),
     link("grant-on-one-replica", [](Scene& s) { revoke_control(s, {s.replica}); check_claim(s, "lacks privileges"); }),
-    link("grant-on-replicas", [](Scene& s) { revoke_control(s, replicas(s)); check_claim(s, "lacks privileges"); }),
+    link("grant-on-replicas", [](Scene& s) { revoke_control(s, replicas(s)); check_claim(s, "lacks privileges", all_tried); }),
     link("password-on-one-replica", [](Scene& s) { change_password(s, {s.replica}, every_node); check_claim(s, refused); }),
-    link("password-on-replicas", [](Scene& s) { change_password(s, replicas(s), every_node); check_claim(s, refused); }),
+    link("password-on-replicas", [](Scene& s) { change_password(s, replicas(s), every_node); check_claim(s, refused, all_tried); }),
     link("password-of-leader", [](Scene& s) { change_password(s, replicas(s), {s.leader}); await_other_leader(s); check_claim(s, "cannot log in"); }),
     link("certificate-on-one-replica", [](Scene& s) { require_certificate(s, {s.replica}); check_claim(s, refused); }),
-    link("certificate-on-replicas", [](Scene& s) { require_certificate(s, replicas(s)); check_claim(s, refused); }),
+    link("certificate-on-replicas", [](Scene& s) { require_certificate(s, replicas(s)); check_claim(s, refused, all_tried); }),
     link("name-on-followers", [](Scene& s) { lose_store_name(s, {followers(s)[0]}); lose_store_name(s, {followers(s)[1]}); check_claim(s, "3 of 3[^]*shop +ok"); }),
     link("name-on-all-nodes", [](Scene& s) { lose_store_name(s, every_node); check_claim(s, "consul.test"); }),
     link("read-only-token", [](Scene& s) { limit_token(s, "read"); check_claim(s, "Permission denied"); }),
