@@ -249,7 +249,7 @@ asio::awaitable<void> MasterWatch::ping(std::shared_ptr<MasterWatch> self, std::
   } else {
     if (answer.error().number == mysql::server_errno::shutdown_in_progress && self->last_seen_) {
       self->last_seen_->precedes_shutdown = true;
-      self->history_.note_shutdown();
+      self->history_.amend(*self->last_seen_);
     }
     const bool ended = answer.error().code == Errc::connection_lost;
     self->session_.reset();

@@ -80,6 +80,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   void note_contact(const FailureEvidence& evidence);
   void judge_after(std::chrono::milliseconds time);
   void let_replicas_reconnect();
+  void discount_cut_off_clients();
   void report(const FailureEvidence& evidence);
   void end_suspicion();
   [[nodiscard]] FailureEvidence evidence() const;

@@ -13,8 +13,8 @@ class PingHistory {
  public:
   // Later than all before.
   void add(const MasterLastSeen& ping);
-  // Sets MasterLastSeen::precedes_shutdown of the latest ping, which must exist.
-  void note_shutdown() { pings_.back().precedes_shutdown = true; }
+  // Replaces the latest ping, which must exist, with what has been learned about it since.
+  void amend(const MasterLastSeen& ping) { pings_.back() = ping; }
   // The oldest first; the last one is the latest that was added.
   [[nodiscard]] const std::vector<MasterLastSeen>& pings() const noexcept { return pings_; }
   // What one ping showed and the next did not. Kept beyond the ten seconds, until another server answers.

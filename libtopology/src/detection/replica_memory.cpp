@@ -29,6 +29,12 @@ bool is_loss(std::uint32_t number) noexcept {
   return mysql::ends_connection(number) || (number >= first_network_error && number <= last_network_error);
 }
 
+// A connection was closed or refused. Both vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and MySQL 8.4).
+bool shows_end(const ReplicationChannel& channel) {
+  constexpr std::uint32_t cannot_connect = 2003;
+  return channel.last_io_errno != cannot_connect || channel.last_io_error.find("(111") != std::string::npos;
+}
+
 }  // namespace
 
 const ReplicationChannel* channel_from(const std::vector<ReplicationChannel>& channels, const InstanceKey& master,
@@ -49,6 +55,7 @@ void ReplicaMemory::begin_suspicion(Age connect_limit) {
   had_connection_ = is_running_;
   old_error_ = error_;
   lost_ = false;
+  has_seen_end_ = false;
   was_without_ = false;
   tried_again_ = false;
   reconnecting_ = false;
@@ -116,6 +123,7 @@ void ReplicaMemory::not_running(const ReplicationChannel& channel, Age age) {
   const bool connecting = channel.io_thread == ThreadState::other;
   const bool new_error = channel.last_io_errno != 0 && channel.last_io_error != old_error_;
   if (new_error && is_loss(channel.last_io_errno)) {
+    has_seen_end_ = has_seen_end_ || shows_end(channel);
     lose();
   } else if (new_error && connecting) {
     word_ = Word::receives;

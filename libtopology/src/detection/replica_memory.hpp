@@ -39,6 +39,8 @@ class ReplicaMemory {
   [[nodiscard]] ReplicaTestimony::Word word() const noexcept { return word_; }
   [[nodiscard]] bool is_reachable() const noexcept { return reachable_; }
   [[nodiscard]] bool tried_again() const noexcept { return tried_again_; }
+  // It has lost the source without a sign that the source's host still reaches it.
+  [[nodiscard]] bool is_cut_off() const noexcept { return lost_ && !has_seen_end_; }
   // Its position has moved in the last second, if only by what was left in the socket.
   [[nodiscard]] bool has_just_received(Age age) const noexcept;
   // At the latest answer, and at the last one before the suspicion.
@@ -68,6 +70,7 @@ class ReplicaMemory {
 
   // Since it began.
   bool lost_ = false;
+  bool has_seen_end_ = false;
   bool was_without_ = false;  // a connection
   bool reconnecting_ = false;
   Age connecting_since_{-1};  // without an error; negative: it does not

@@ -60,6 +60,7 @@ class ReplicaWatch : public std::enable_shared_from_this<ReplicaWatch> {
     return suspected_ ? memory_.was_connected() : memory_.is_connected();
   }
   [[nodiscard]] bool has_just_received() const noexcept { return memory_.has_just_received(age()); }
+  [[nodiscard]] bool is_cut_off() const noexcept { return memory_.is_cut_off(); }
   [[nodiscard]] ReplicaTestimony testimony() const;
   [[nodiscard]] bool is_reachable() const noexcept { return memory_.is_reachable(); }
 

@@ -180,6 +180,23 @@ void MasterWatch::test_returned_replicas(const FailureEvidence& evidence) {
   }
 }
 
+// MySQL counts a replica that is cut off as a client, and a shutdown releases the commits that wait for it. Its last
+// ping may have come too early to show them.
+void MasterWatch::discount_cut_off_clients() {
+  if (!last_seen_ || !last_seen_->precedes_shutdown || !last_seen_->gtid_binlog_state.empty()) {
+    return;
+  }
+  const auto& clients = master_.semi_sync_replicas;
+  const auto cut_off = static_cast<std::size_t>(std::ranges::count_if(replicas_, [&](const auto& replica) {
+    return replica->is_cut_off() && std::ranges::count(clients, replica->key()) > 0;
+  }));
+  if (auto& role = last_seen_->semi_sync;
+      cut_off > 0 && clients.size() < cut_off + role.master_wait_for_replica_count) {
+    role.master_clients = static_cast<std::uint32_t>(clients.size() - cut_off);
+    history_.amend(*last_seen_);
+  }
+}
+
 void MasterWatch::report(const FailureEvidence& evidence) {
   const auto suspicion = suspicion_;
   const auto verdict = suspicion->judgement.verdict;
@@ -217,6 +234,7 @@ void MasterWatch::report(const FailureEvidence& evidence) {
   if (verdict == FailureVerdict::dead) {
     suspicion->was_dead = true;
     suspicion->was_proven = suspicion->judgement.is_proven;
+    discount_cut_off_clients();
     for (const auto& replica : replicas_) {
       replica->leave_alone();
     }

@@ -116,6 +116,15 @@ void shut_down_waiting_master(Scene& scene) {
   if (is_mysql(scene)) demand_wait(scene);
 }
 
+// No ping has shown yet that commits wait.
+void shut_down_cut_off_master(Scene& scene) {
+  cut_off_replicas(scene);
+  await_waiting_session(scene);
+  shut_down_master(scene);
+  resume_recoveries(scene);
+  if (is_mysql(scene)) demand_wait(scene);
+}
+
 // The service manager kills a server that takes too long.
 void shut_down_master(Scene& scene) {
   by_hand(scene, scene.master, "SHUTDOWN");

@@ -438,6 +438,7 @@ const std::vector<Fault>& faults() {
       {"harmless-toggle", writes, alone, crash_after_harmless_bypass},
       {"shutdown", writes, alone, shut_down_master},
       {"shutdown-while-waiting", nothing, alone, shut_down_waiting_master},
+      {"shutdown-after-cut", nothing, alone, shut_down_cut_off_master},
       {"delayed-only-copy", writes, alone, delayed_only_copy},
       {"stopped-only-copy", writes, alone, stopped_only_copy},
       {"filtered-only-copy", nothing, alone, filtered_only_copy},

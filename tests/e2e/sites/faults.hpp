@@ -85,6 +85,7 @@ void bypass_on_old_master(Scene& scene, Bypass bypass);
 void bypass_in_own_site(Scene& scene);
 void crash_after_harmless_bypass(Scene& scene);
 void shut_down_waiting_master(Scene& scene);
+void shut_down_cut_off_master(Scene& scene);
 void shut_down_master(Scene& scene);
 
 // only_copy_faults.cpp
