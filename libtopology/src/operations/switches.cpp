@@ -399,6 +399,11 @@ Done kill_query(Operation& operation, Server& server) {
   if (!session) {
     co_return session.error();
   }
+  const auto question = format("SELECT ID FROM information_schema.processlist WHERE ID = {}", *session);
+  const auto found = co_await server.ask(&mysql::ServerControl::select, question, question);
+  if (found && found->size() == 0) {
+    co_return refusal("{} has no session {}; SHOW PROCESSLIST lists the ids", server.key(), *session);
+  }
   const mysql::KillQuery kill{*session};
   const auto done = co_await operation.attempt(server, kill);
   co_return done;
