@@ -35,6 +35,7 @@ struct Options {
   std::string only;
   std::int64_t first = 1;
   std::int64_t count = 1000;
+  std::int64_t every = 1;
   std::int64_t jobs = 2 * std::int64_t{std::max(1U, std::thread::hardware_concurrency())};
   bool shrinks = false;
   bool draws_bursts = false;
@@ -106,9 +107,10 @@ bool check_file(const Options& options) {
   std::ifstream file(options.file);
   std::size_t count = 0;
   std::size_t wrong = 0;
+  std::int64_t seen = 0;
   for (std::string line; std::getline(file, line);) {
     std::erase(line, '\r');
-    if (line.empty() || line.starts_with('#')) continue;
+    if (line.empty() || line.starts_with('#') || seen++ % options.every != 0) continue;
     const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
     const auto outcome = run(schedule);
     std::vector<std::string_view> found;
@@ -146,6 +148,7 @@ int run_program(int count, char** arguments) {
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");
+  add("every", po::value(&options.every)->value_name("N"), "check only each Nth schedule of the file (1)");
   add("replay", po::value(&options.replayed)->value_name("SEED|SCHEDULE"), "print the timeline of one run");
   add("help,h", "print this text");
   po::variables_map given;
@@ -159,8 +162,8 @@ int run_program(int count, char** arguments) {
     std::cout << known;
     return 0;
   }
-  if (options.first < 0 || options.count < 1 || options.jobs < 1)
-    throw std::invalid_argument("--first, --count and --jobs need positive numbers");
+  if (options.first < 0 || options.count < 1 || options.jobs < 1 || options.every < 1)
+    throw std::invalid_argument("--first, --count, --jobs and --every need positive numbers");
   for (const auto name : split(options.only, ',')) {
     if (std::ranges::count(finding_names, name) == 0 && !is_only_counted(name)) {
       throw std::invalid_argument(fmt::format("'{}' is not one of {}", name, fmt::join(finding_names, ", ")));
