@@ -47,9 +47,15 @@ void compare_with_dry_runs(Positioning positioning, const std::function<void(Ope
   }
 }
 
+#ifdef TEST_WITH_MYSQL
+constexpr auto dry_run_tags = "[.][long]";  // its servers take much longer to arrange
+#else
+constexpr auto dry_run_tags = "";
+#endif
+
 }  // namespace
 
-TEST_CASE("Every operation ends as its dry run has") {
+TEST_CASE("Every operation ends as its dry run has", dry_run_tags) {
   compare_with_dry_runs(Positioning::gtid, [](OperatedCluster&) {});
 }
 

@@ -88,7 +88,8 @@ TEST_CASE("Without -auto the old master's replication stays stopped, and the dry
   CHECK_FALSE(replication_runs(cluster[0]));
   cluster.expect(End::refused, cluster.request(takeover, 0, 2U), "must be directly replicating from the master");
   cluster.must("start-replica", 0);
-  cluster.must_as_in_dry_run(cluster.request(takeover, 2));
+  // Under writes, either replica may be ahead, so the successor is named.
+  cluster.must_as_in_dry_run(cluster.request(takeover, 2, 0U));
   cluster.check_data();
 }
 
