@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::chrono::milliseconds longest_turn = 55s;
-constexpr std::chrono::milliseconds retry_interval = 10s;
+constexpr std::chrono::milliseconds trial_interval = 10s;
 constexpr std::chrono::milliseconds time_per_login = 170ms;  // limits a leader to six logins a second
 constexpr auto shortest_interval = 2s;
 constexpr auto quick_login = 1s;
@@ -79,7 +79,7 @@ void LoginTrials::watch(const std::vector<WatchedMaster>& masters) {
 void LoginTrials::start_due(const mysql::ProbeSettings& settings, Pace pace) {
   auto allowance = 10 + (clusters_.size() / 40);  // spreads those of a large fleet
   const auto now = Clock::now();
-  const auto round = std::max<std::chrono::milliseconds>(retry_interval, time_per_login * server_count_);
+  const auto round = std::max<std::chrono::milliseconds>(trial_interval, time_per_login * server_count_);
   for (auto& [master, cluster] : clusters_) {
     auto& servers = cluster.servers;
     const auto turn = pace == Pace::leader ? std::min(longest_turn, round / std::ssize(servers)) : longest_turn;
@@ -144,7 +144,7 @@ asio::awaitable<void> LoginTrials::try_server(InstanceKey master, mysql::Connect
     }
   }
   trial->is_running = false;
-  trial->due = grants ? trial->due : std::min(trial->due, Clock::now() + retry_interval);
+  trial->due = grants ? trial->due : std::min(trial->due, Clock::now() + trial_interval);
   trial->is_down = trial->is_down && !grants;
   trial->ended = ended;
   trial->error = error;
@@ -168,7 +168,7 @@ bool LoginTrials::confirm(const InstanceKey& server) {
     if (trial == cluster.servers.end() || std::ranges::any_of(cluster.servers, is_refused)) {
       continue;
     }
-    if (!trial->is_running && !trial->error.code && Clock::now() < trial->began + retry_interval) {
+    if (!trial->is_running && !trial->error.code && Clock::now() < trial->began + trial_interval) {
       return true;
     }
     trial->due = std::min(trial->due, trial->began + shortest_interval);
