@@ -151,12 +151,11 @@ class HealthAssessment {
       if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
           point.kind == Point::Kind::accounts || point.kind == Point::Kind::durability_setting) {
         add(Aspect::settings, Level::warning, point);
-      } else if (point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) {
+      } else if ((point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) ||
+                 (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery)) {
         add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {
         add(Aspect::settings, point.severity == Point::Severity::unknown ? Level::notice : Level::warning, point);
-      } else if (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery) {
-        add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::semi_sync_lowered || point.kind == Point::Kind::events) {
         add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
       } else if ((spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) ||
