@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/format.hpp"
 #include "policy/readiness_action.hpp"
 #include "topology/text.hpp"
 

@@ -1,6 +1,8 @@
 // The links of a failover, each broken on one server or node, and on all.
 #include <sys/resource.h>
 
+#include <utility>
+
 #include "claims.hpp"
 #include "sandbox/accounts.hpp"
 #include "text.hpp"
