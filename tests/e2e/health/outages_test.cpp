@@ -29,7 +29,7 @@ TEST_CASE("a dead replica is probed without a backoff while commits wait") {
   shop[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 600000");
   shop[1].kill();
   REQUIRE(await_probe(shop, 1, "false"));
-  const auto writer = std::async(std::launch::async, [&] {
+  [[maybe_unused]] const auto writer = std::async(std::launch::async, [&] {
     sandbox::SqlConnection({shop[0].host(), shop[0].port(), sandbox::root_account(), 120s})
         .execute("INSERT INTO app.written VALUES (1)");
   });
