@@ -89,7 +89,7 @@ void LoginTrials::start_due(const mysql::ProbeSettings& settings, Pace pace) {
       auto& next = servers[cluster.turn++ % servers.size()];
       next.due = next.error.code ? next.due : now;  // more refused logins could lock the account
     }
-    // Whether the first sign of trouble concerns one server or all decides what a failover would do.
+    // If one login is slow, try the other servers too: a failover waits only if all logins are slow.
     for (const auto& suspect : servers) {
       if (suspect.is_running && suspect.was_quick && suspect.began + quick_login <= now) {
         for (auto& other : servers) {

@@ -213,7 +213,8 @@ std::size_t fingerprint_of(const ClusterReadiness& cluster, const FleetView& vie
   const auto add = [&hash](const auto&... values) { (boost::hash_combine(hash, values), ...); };
   const std::hash<InstanceKey> hash_of;
   const auto& holders = view.record_of(cluster.cluster.id).holders;
-  add(hash_of(cluster.master), holders.wait_count, holders.replicas.size());
+  add(hash_of(cluster.master), holders.wait_count, holders.replicas.size(), holders.bypass_count.value_or(0),
+      holders.released_at_shutdown, holders.is_restored);
   for (const auto& point : cluster.points) {
     add(point.kind, hash_of(point.instance));
   }
