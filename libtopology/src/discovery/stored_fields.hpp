@@ -181,6 +181,7 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
   visit("offline_mode", offline_mode);
   visit("transaction_read_only", transaction_read_only);
   visit("gtid_domain_id", gtid_domain_id);
+  visit("bytes_received", bytes_received);
 }
 
 void each_field(Is<ProbeWarning> auto& value, auto&& visit) {
