@@ -96,7 +96,7 @@ struct Instance {
   std::uint32_t gtid_domain_id = 0;    // MariaDB: the domain of its clients' writes, unless a session sets another
   // When its process started, by the server's own clock and to within a second. Zero when unknown.
   std::chrono::sys_seconds started{};
-  std::uint64_t bytes_received = 0;  // Bytes_received, from clients and sources; it is not stored
+  std::uint64_t bytes_received = 0;  // Bytes_received, from clients and sources
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

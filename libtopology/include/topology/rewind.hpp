@@ -29,6 +29,7 @@ struct RewindProgress {
   TransactionSet target{};          // gtid_executed or gtid_binlog_state before the first of them
   TransactionSet slave_position{};  // MariaDB: gtid_slave_pos after the rewind
   std::string saved_to{};
+  TransactionSet destroyed{};  // see DestroyedGtids::gtids
 
   friend bool operator==(const RewindProgress&, const RewindProgress&) = default;
 };

@@ -84,8 +84,13 @@ class Supervisor {
   // A recovery has gone on without the server, which has no place in its cluster yet.
   [[nodiscard]] bool is_lost(const InstanceKey& instance) const;
   // Its present errant transactions, which are returned, no longer count as a problem of the member. The safety rules
-  // still see them. Errors: the store cannot be written.
+  // still see them. It also accepts DestroyedGtids that the master has issued again. Errors: the store cannot be
+  // written.
   [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> acknowledge_errant(InstanceKey replica);
+  // Lists a discovered server as a joining member of the master's cluster until it replicates. Changes no server.
+  // Errors: either is unknown; the server belongs to another cluster; the store cannot be written.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> add_member(InstanceKey server, InstanceKey master);
+  [[nodiscard]] std::optional<ClusterId> cluster_joined_by(const InstanceKey& instance) const;
 
   // Of one cluster, or of all. Errors: the store cannot be read.
   using Readiness = Result<std::vector<ClusterReadiness>>;

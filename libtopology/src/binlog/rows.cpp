@@ -11,6 +11,7 @@ constexpr std::size_t table_id_bytes = 6;
 constexpr std::size_t most_columns = 4096;
 constexpr unsigned end_of_statement = 1;
 constexpr unsigned no_foreign_key_checks = 2;
+constexpr unsigned sql_foreign_keys = 0x10;  // USE_SQL_FOREIGN_KEY_F in the source of MySQL 9.6 and later
 
 // In the order of their event types.
 enum class Verb { write, update, erase };
@@ -227,7 +228,9 @@ Result<std::vector<RowChange>> parse_rows(const Event& event, const TableMaps& t
   if (found == tables.end() || body.packed_number() != found->second->columns.size()) {
     return unsupported("a rows event matches no table map");
   }
-  const RowChange blank{.table = found->second, .checks_foreign_keys = (flags & no_foreign_key_checks) == 0};
+  const RowChange blank{.table = found->second,
+                        .checks_foreign_keys = (flags & no_foreign_key_checks) == 0,
+                        .logs_cascades = type->family == Type::write_rows_v2 && (flags & sql_foreign_keys) != 0};
   for (int images = type->verb == Verb::update ? 2 : 1; images > 0; --images) {
     if (read_bitmap(body, *blank.table) != std::string(bitmap_bytes(*blank.table), '\xFF')) {
       return unsupported(format("a row image of {} lacks a column", blank.table->name));
@@ -253,6 +256,19 @@ std::vector<std::size_t> changed_columns(const RowChange& update) {
     }
   }
   return changed;
+}
+
+std::string without_columns(const TableMap& table, std::string_view image, const std::set<std::size_t>& columns) {
+  Cursor data(image);
+  const auto nulls = read_bitmap(data, table);
+  std::string rest = "-";  // never empty, like an image
+  for (std::size_t index = 0; index < table.columns.size(); ++index) {
+    const auto value = read_value(data, table, nulls, index);
+    if (!columns.contains(index)) {
+      rest += value ? format("{}:{}", value->size(), *value) : "-";
+    }
+  }
+  return rest;
 }
 
 std::string inverse_events(const RowChange& change, const Event& description, Flavour flavour) {

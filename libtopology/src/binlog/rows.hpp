@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "binlog/event.hpp"
 
@@ -36,6 +37,7 @@ struct RowChange {
   std::string before{};  // "" in an insert
   std::string after{};   // "" in a delete
   bool checks_foreign_keys = true;
+  bool logs_cascades = false;  // the changes of child rows have events of their own
 };
 
 // Errors of both: Errc::unsupported for whatever is malformed or not known. No error quotes a value.
@@ -47,6 +49,10 @@ inline constexpr std::size_t most_rows = 100'000;
 
 // Of an update; the first column is 0.
 [[nodiscard]] std::vector<std::size_t> changed_columns(const RowChange& update);
+
+// A value that is equal for two images of the table if they differ only in these columns.
+[[nodiscard]] std::string without_columns(const TableMap& table, std::string_view image,
+                                          const std::set<std::size_t>& columns);
 
 // A table map and a rows event, which together undo the change without foreign key checks or actions.
 [[nodiscard]] std::string inverse_events(const RowChange& change, const Event& description, Flavour flavour);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/predicate.hpp>
 
 #include "core/format.hpp"
 
@@ -26,7 +27,39 @@ void count_image(Tail& tail, const TableName& table, const std::string& image, i
   }
 }
 
+void note_parent_change(ParentChanges& changes, const RowChange& change) {
+  if (change.before.empty() || !change.checks_foreign_keys || change.logs_cascades) {
+    return;
+  }
+  if (change.after.empty()) {
+    changes.has_deletes = true;
+  } else {
+    const auto columns = changed_columns(change);
+    changes.updated_columns.insert(columns.begin(), columns.end());
+  }
+}
+
+// These are transactions of their own. MariaDB's ANALYZE before another statement runs that statement, so the word
+// TABLE is required.
+bool changes_no_rows(std::string_view statement) {
+  constexpr auto starts = std::to_array<std::string_view>({"FLUSH ", "ANALYZE TABLE ", "ANALYZE TABLES "});
+  return std::ranges::any_of(starts, [&](std::string_view start) { return boost::istarts_with(statement, start); });
+}
+
 }  // namespace
+
+void leave_out_of_balance(Tail& tail, const TableName& table, const std::set<std::size_t>& columns) {
+  std::erase_if(tail.balance, [&](const auto& entry) { return entry.first.first == table; });
+  for (const auto& change : tail.changes) {
+    const auto count = [&](const std::string& image, int weight) {
+      count_image(tail, table, image.empty() ? image : without_columns(*change.table, image, columns), weight);
+    };
+    if (change.table->name == table) {
+      count(change.before, -1);
+      count(change.after, +1);
+    }
+  }
+}
 
 bool SharedHistory::lacks(const Event& gtid) const {
   if (!gtid.begins_transaction() || transactions.contains(gtid_of(gtid))) {
@@ -160,9 +193,9 @@ void TailReader::take_content(const Event& event) {
   }
 }
 
-// FLUSH ENGINE LOGS is mysql::RequestAcknowledgement. A refused statement is not quoted: it may hold a secret.
+// A refused statement is not quoted: it may hold a secret.
 void TailReader::take_statement(std::string_view statement) {
-  if (statement == "COMMIT" || statement == "FLUSH ENGINE LOGS") {
+  if (statement == "COMMIT" || changes_no_rows(statement)) {
     is_in_transaction_ = false;
   } else if (statement != "BEGIN" && !statement.starts_with("SAVEPOINT ")) {
     refuse("an extra transaction is logged as a statement, as with DDL, XA or a binlog_format other than ROW");
@@ -177,11 +210,14 @@ void TailReader::add(RowChange change) {
   }
   auto& table = tail_.tables[change.table->name];
   table.column_count = change.table->columns.size();
-  if (change.checks_foreign_keys && change.after.empty()) {
-    table.has_deletes = true;
-  } else if (change.checks_foreign_keys && !change.before.empty()) {
-    const auto columns = changed_columns(change);
-    table.updated_columns.insert(columns.begin(), columns.end());
+  table.has_new_images = table.has_new_images || !change.after.empty();
+  table.skips_checks = table.skips_checks || !change.checks_foreign_keys;
+  note_parent_change(table, change);
+  const bool is_new_row = change.before.empty() || new_rows_.erase({change.table->name, change.before}) > 0;
+  if (!is_new_row) {
+    note_parent_change(table.of_older_rows, change);
+  } else if (!change.after.empty()) {
+    new_rows_.emplace(change.table->name, change.after);
   }
   count_image(tail_, change.table->name, change.before, -1);
   count_image(tail_, change.table->name, change.after, +1);

@@ -16,11 +16,17 @@ struct SharedHistory {
   [[nodiscard]] bool lacks(const Event& gtid) const;
 };
 
-// The changes of one table that may have caused foreign key actions, which are not logged.
-struct TableChanges {
-  std::size_t column_count = 0;
+// Changes that may have caused foreign key actions, which are not logged.
+struct ParentChanges {
   bool has_deletes = false;
   std::set<std::size_t> updated_columns{};
+};
+
+struct TableChanges : ParentChanges {
+  std::size_t column_count = 0;
+  ParentChanges of_older_rows{};  // the same without the rows that the tail has inserted
+  bool has_new_images = false;    // from an insert or an update
+  bool skips_checks = false;      // foreign_key_checks was off for a change
 };
 
 struct Tail {
@@ -37,6 +43,9 @@ struct Tail {
   MariadbGtidPosition state_before{};
   std::map<std::uint32_t, std::uint64_t> first_sequences{};  // by domain
 };
+
+// Computes the table's part of Tail::balance again, without these columns.
+void leave_out_of_balance(Tail& tail, const TableName& table, const std::set<std::size_t>& columns);
 
 inline constexpr std::size_t most_tail_bytes = std::size_t{64} << 20U;
 
@@ -67,8 +76,9 @@ class TailReader {
   std::size_t room_;  // in multiples of the limits
   Decompress decompress_;
   Tail tail_;
-  TableMaps maps_;                                    // of the open transaction
-  std::map<std::uint32_t, MariadbGtid> last_shared_;  // by domain
+  TableMaps maps_;                                        // of the open transaction
+  std::map<std::uint32_t, MariadbGtid> last_shared_;      // by domain
+  std::set<std::pair<TableName, std::string>> new_rows_;  // that the tail has inserted, as they are now
   std::string refusal_;
   bool has_checksums_ = false;
   bool is_file_open_ = false;

@@ -22,8 +22,11 @@ constexpr auto equal_clone_settings = std::to_array<std::string_view>(
 // the server's source).
 bool can_clone_between(VersionNumber server, VersionNumber donor) {
   const bool is_one_series = server.major == donor.major && server.minor == donor.minor;
-  return server == donor || (is_one_series && std::min(server, donor) >= VersionNumber{8, 0, 37}) ||
-         (donor >= VersionNumber{9, 7, 0} && server.major > donor.major);
+  // From 28.4 on, the LTS series are those of April in even years.
+  const bool is_lts =
+      donor.major == 9 ? donor.minor == 7 : donor.major >= 28 && donor.major % 2 == 0 && donor.minor == 4;
+  const bool is_next_lts = is_lts && server.major == (donor.major == 9 ? 28 : donor.major + 2) && server.minor == 4;
+  return server == donor || (is_one_series && std::min(server, donor) >= VersionNumber{8, 0, 37}) || is_next_lts;
 }
 
 }  // namespace
@@ -66,7 +69,8 @@ std::string duplicate_undo_files_query() {
 // `test`, and MariaDB lists the directories of a mount point and of an interrupted copy as schemas.
 std::string user_data_query() {
   return "SELECT COUNT(*) AS count, MIN(name) AS first_schema FROM (SELECT TABLE_SCHEMA AS name FROM "
-         "information_schema.TABLES "
+         "information_schema.TABLES UNION ALL SELECT ROUTINE_SCHEMA FROM information_schema.ROUTINES "
+         "UNION ALL SELECT EVENT_SCHEMA FROM information_schema.EVENTS "
          "UNION ALL SELECT SCHEMA_NAME FROM information_schema.SCHEMATA "
          "WHERE SCHEMA_NAME NOT IN ('test', '#mysql50#lost+found', '#mysql50#.rebuild')) AS objects "
          "WHERE CAST(name AS BINARY) NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";

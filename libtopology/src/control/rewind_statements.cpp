@@ -9,6 +9,12 @@
 #include "core/gtid_list.hpp"
 
 namespace topology {
+namespace {
+
+// MySQL Reference Manual, "Privileges Provided by MySQL": it is needed to put a tagged GTID into gtid_purged.
+constexpr std::string_view tag_privilege = "TRANSACTION_GTID_TAG";
+
+}  // namespace
 
 // REFERENCES shows all tables and foreign keys, but no rows. On MySQL, a failover needs REPLICATION SLAVE too.
 std::vector<std::string> rewind_privileges(const ServerVersion& version) {
@@ -18,7 +24,11 @@ std::vector<std::string> rewind_privileges(const ServerVersion& version) {
   if (version.is_mariadb()) {
     return {"BINLOG REPLAY", "REFERENCES", "REPLICATION SLAVE"};
   }
-  return {"BINLOG_ADMIN", "REFERENCES", "XA_RECOVER_ADMIN"};
+  std::vector<std::string> privileges{"BINLOG_ADMIN", "REFERENCES", "XA_RECOVER_ADMIN"};
+  if (version.number >= VersionNumber{8, 3, 0}) {
+    privileges.emplace_back(tag_privilege);
+  }
+  return privileges;
 }
 
 }  // namespace topology
@@ -83,6 +93,7 @@ ControlStatements reset_statements(const ServerVersion& version, const ResetGtid
       delete_logs,
       flush,
       {"SET GLOBAL gtid_binlog_state = " + mysql::quoted(join(state, ",")), Need::semi_sync_source},
+      {.text = "UNLOCK TABLES", .purpose = Purpose::prepare},  // the next statement writes to a table
       {"SET GLOBAL gtid_slave_pos = " + mysql::quoted(reset.slave_position.to_string()), Need::replication_threads}};
 }
 
@@ -94,10 +105,20 @@ bool may_stream_logs(const ResultSet& grants) {
   return is_granted_everywhere(grants, "REPLICATION SLAVE");
 }
 
-std::vector<std::string> missing_rewind_privileges(const ResultSet& grants, const ServerVersion& version) {
-  auto missing = rewind_privileges(version);
-  std::erase_if(missing, [&](const std::string& each) { return is_granted_everywhere(grants, each); });
-  const auto of_failover = missing_privileges(grants, version);
+std::string missing_reset_privilege(const ResultSet& grants, const TransactionSet& executed) {
+  const auto* const gtids = executed.mysql();
+  const bool has_tags = gtids != nullptr &&
+                        std::ranges::any_of(gtids->sources(), [](const auto& each) { return !each.first.tag.empty(); });
+  return std::string(has_tags && !is_granted_everywhere(grants, tag_privilege) ? tag_privilege : "");
+}
+
+std::vector<std::string> missing_rewind_privileges(const ResultSet& grants, const ServerState& server) {
+  auto missing = rewind_privileges(server.version);
+  std::erase_if(missing, [&](const std::string& each) {
+    return each == tag_privilege ? missing_reset_privilege(grants, server.executed).empty()
+                                 : is_granted_everywhere(grants, each);
+  });
+  const auto of_failover = missing_privileges(grants, server.version);
   missing.insert(missing.end(), of_failover.begin(), of_failover.end());
   return missing;
 }
@@ -134,12 +155,33 @@ std::string table_kind_query(const binlog::TableName& name) {
       condition, condition);
 }
 
+std::string virtual_columns_query(const binlog::TableName& name) {
+  const auto condition = table_condition(name.schema, name.table);
+  return format(
+      "SELECT ORDINAL_POSITION - 1 AS place, (SELECT COUNT(*) FROM information_schema.COLUMNS WHERE {}) AS "
+      "column_count "
+      "FROM information_schema.COLUMNS c WHERE {} AND EXTRA LIKE '%VIRTUAL GENERATED%' AND NOT EXISTS "
+      "(SELECT 1 FROM information_schema.STATISTICS s WHERE {} AND s.COLUMN_NAME = c.COLUMN_NAME)",
+      condition, condition, condition);
+}
+
 std::string foreign_key_actions_query() {
   return "SELECT CONSTRAINT_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS parent_schema, REFERENCED_TABLE_NAME AS "
          "parent_table, CONSTRAINT_SCHEMA AS child_schema, TABLE_NAME AS child_table, "
+         "UNIQUE_CONSTRAINT_NAME <=> 'PRIMARY' AS uses_primary_key, "
          "DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION') AS acts_on_delete, "
          "UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') AS acts_on_update "
          "FROM information_schema.REFERENTIAL_CONSTRAINTS HAVING acts_on_delete OR acts_on_update";
+}
+
+std::string whole_key_query(const Row& foreign_key) {
+  return format(
+      "SELECT (SELECT COUNT(*) FROM information_schema.KEY_COLUMN_USAGE WHERE {} AND CONSTRAINT_NAME = 'PRIMARY') = "
+      "COUNT(*) AS is_whole FROM information_schema.KEY_COLUMN_USAGE WHERE {} AND CONSTRAINT_NAME = {} "
+      "AND REFERENCED_COLUMN_NAME IS NOT NULL",
+      table_condition(foreign_key.text("parent_schema"), foreign_key.text("parent_table")),
+      table_condition(foreign_key.text("child_schema"), foreign_key.text("child_table")),
+      mysql::quoted(foreign_key.text("name")));
 }
 
 std::string referenced_columns_query(const Row& foreign_key) {

@@ -161,6 +161,10 @@ std::string_view to_string(Kind kind) noexcept {
       return "only-copy";
     case Kind::quorum:
       return "quorum";
+    case Kind::rewind:
+      return "rewind";
+    case Kind::destroyed_gtids:
+      return "destroyed-gtids";
     case Kind::galera:
       return "galera";
   }

@@ -1,4 +1,6 @@
 // Finds and repairs transactions of a MySQL replica that its sources do not have.
+#include "control/rewind_statements.hpp"
+#include "engine/server_queries.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 
@@ -66,7 +68,16 @@ Done reset_errant_gtids(Operation& operation, Server& replica) {
     co_return !missing ? missing.error()
                        : refusal("privileges are missing on {}: {}", replica.key(), join(*missing, "; "));
   }
-  changes.insert(changes.begin(), mysql::ResetGtids{replica.state.executed.subtracted(*errant)});
+  const auto kept = replica.state.executed.subtracted(*errant);
+  const auto question = mysql::grants_query();
+  const auto grants = co_await select_rows(replica, question);
+  if (!grants) {
+    co_return grants.error();
+  }
+  if (const auto privilege = mysql::missing_reset_privilege(*grants, kept); !privilege.empty()) {
+    co_return refusal("the topology account needs {} on {} to keep its tagged GTIDs", privilege, replica.key());
+  }
+  changes.insert(changes.begin(), mysql::ResetGtids{kept});
   done = co_await operation.commit(replica, std::move(changes));
   co_return done;
 }

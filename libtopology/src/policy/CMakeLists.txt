@@ -7,6 +7,7 @@ target_sources(topology_supervisor PRIVATE
   contenders.cpp
   deposed_master.cpp
   deposed_rival.cpp
+  destroyed_gtids.cpp
   drain_plan.cpp
   failure_scope.cpp
   fleet_evidence.cpp

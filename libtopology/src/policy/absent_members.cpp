@@ -71,6 +71,9 @@ bool is_remnant(const Cluster& cluster, const FleetView& view) {
            (index == cluster.root || std::ranges::binary_search(view.record_of(deposed->cluster_id).members,
                                                                 view.topology->node(cluster.root).key()));
   };
+  if (cluster.members.size() == 1 && view.note_on(view.topology->node(cluster.root).key()).is_joining) {
+    return true;
+  }
   return serving_master(*view.topology, cluster) == nullptr && std::ranges::any_of(cluster.members, is_replaced);
 }
 

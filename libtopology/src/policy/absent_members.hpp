@@ -23,7 +23,7 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
                                                    const std::function<bool(const InstanceKey&)>& is_replaced);
 
 // An old master that takes no writes, with the replicas that were left below it. They are members of its successor's
-// cluster, and no cluster of their own.
+// cluster, and no cluster of their own. Neither is a server that is joining a cluster.
 [[nodiscard]] bool is_remnant(const Cluster& cluster, const FleetView& view);
 
 }  // namespace topology::supervisor

@@ -7,11 +7,10 @@
 #include "policy/fleet_evidence.hpp"
 
 namespace topology {
-BOOST_DESCRIBE_STRUCT(RewindProgress, (), (stage, data_id, logged, transactions, target, slave_position, saved_to))
-}  // namespace topology
 
-namespace topology {
-
+BOOST_DESCRIBE_STRUCT(RewindProgress, (),
+                      (stage, data_id, logged, transactions, target, slave_position, saved_to, destroyed))
+BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
 BOOST_DESCRIBE_STRUCT(CommitHolders, (),
                       (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed,
@@ -33,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(DeposedMaster, (),
 BOOST_DESCRIBE_STRUCT(RaisedLimit, (), (configured, previous, raised))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
-                       unflushed_process, data_mark, lost, deposed, rewind, connection_limit))
+                       unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),

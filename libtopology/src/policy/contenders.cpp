@@ -22,6 +22,7 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   contender.rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
   contender.lag = node.instance()->lag;
   contender.id_conflicts = safety::id_conflicts_of(*view.topology, node.key());
+  contender.may_hold = view.note_on(node.key()).may_hold;
   if (node.matches(settings.never_promotes)) {
     contender.veto = "PromotionIgnoreHostnameFilters matches its name";
   } else if (maintenance_of(*view.annotations, node.key(), view.now) != nullptr) {

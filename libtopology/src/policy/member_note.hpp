@@ -8,6 +8,7 @@
 #include "policy/connection_room.hpp"
 #include "policy/deposed_master.hpp"
 #include "recovery/data_mark.hpp"
+#include "topology/destroyed_gtids.hpp"
 #include "topology/rewind.hpp"
 #include "topology/server_state.hpp"
 #include "topology/topology.hpp"
@@ -63,11 +64,13 @@ struct MemberNote {
   std::optional<DeposedMaster> deposed{};         // until it has rejoined, or is released
   std::optional<RewindProgress> rewind{};         // only while `copies` is not 0
   std::optional<RaisedLimit> connection_limit{};  // until max_connections is restored
+  std::vector<DestroyedGtids> may_hold{};         // until a probe shows that it lacks them
+  bool is_joining = false;                        // it is being added to `cluster`, and has not replicated yet
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
            rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark &&
-           !lost && !deposed && !connection_limit;
+           !lost && !deposed && !connection_limit && may_hold.empty() && !is_joining;
   }
 
   void show_applier_error(ServerState& server) const {

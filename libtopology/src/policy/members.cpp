@@ -5,9 +5,11 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/lost_downtime.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/destroyed.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/transactions.hpp"
@@ -119,8 +121,15 @@ class MemberAssessment {
               &node == &master_ ? Remedy()
                                 : make_remedy("start it; if it is gone for good, use ", mention({"forget", key}))};
     }
+    if (const auto* const destroyed = destroyed_gtids_on(node, view_); destroyed != nullptr && &node != &master_) {
+      return judge_holder(node, *destroyed);
+    }
     if (node.cluster == master_.cluster) {
       return judge_replication(node);
+    }
+    if (view_.note_on(key).is_joining) {
+      return {State::joining, "is being added, and does not replicate yet",
+              make_remedy("if add-replica has ended, repeat it, or use ", mention({"forget", key}))};
     }
     return {State::outside,
             node.instance()->read_only ? "does not replicate from the cluster"
@@ -128,6 +137,15 @@ class MemberAssessment {
             node.instance()->read_only ? Remedy()
                                        : make_remedy("use ", mention({"set-read-only", key}),
                                                      "; if it has left on purpose, use ", mention({"forget", key}))};
+  }
+
+  // The advisor adds the rebuild to the remedy.
+  [[nodiscard]] Judged judge_holder(const Node& node, const DestroyedGtids& destroyed) const {
+    return {State::diverged, recovery::describe(destroyed),
+            is_issued_again(destroyed, master_)
+                ? make_remedy("the master has the same GTIDs, so compare their data; if it is equal, use ",
+                              mention({"ack-errant-transactions", node.key()}))
+                : Remedy()};
   }
 
   [[nodiscard]] Judged judge_replication(const Node& node) const {
@@ -220,10 +238,27 @@ void follow_members(std::vector<InstanceKey>& members, const Cluster& cluster, c
   }
 }
 
+Result<void> check_can_join(const Node& server, const ClusterId& cluster, const FleetView& view) {
+  const auto& own = view.topology->cluster_of(server);
+  const auto claims_it = [&](const ClusterRecords::value_type& each) {
+    const auto& [id, record] = each;
+    return id != cluster && std::ranges::binary_search(record.members, server.key()) &&
+           (id != own.id || record.members.size() > 1);
+  };
+  const bool is_member = std::ranges::binary_search(view.record_of(cluster).members, server.key());
+  if (own.members.size() > 1 || (!is_member && view.records && std::ranges::any_of(*view.records, claims_it))) {
+    return make_error(Errc::unsafe, format("{} belongs to another cluster; retire or forget it first", server.key()));
+  }
+  return {};
+}
+
 void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& view) {
   for (const auto index : cluster.members) {
     const auto& node = view.topology->node(index);
     const auto& check = node.observation->check;
+    if (const auto found = notes.find(node.key()); found != notes.end() && !found->second.may_hold.empty()) {
+      examine_holder(found->second, view);
+    }
     const auto* const channel = check.last_check_valid ? node.instance()->primary_channel() : nullptr;
     if (channel == nullptr || (channel->last_sql_errno == 0 && !notes.contains(node.key())) ||
         view.was_operated_since(node.key(), check.last_attempted)) {
@@ -237,6 +272,7 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
                                                          : note.applier_error;
     // A rebuild removes the source first, so either the copy has brought one, or an operator has attached it.
     note.copies = channel->is_replicating() ? 0 : note.copies;
+    note.is_joining = note.is_joining && !channel->is_replicating();
     note.rewind = note.copies == 0 ? std::nullopt : note.rewind;
     const bool is_writer = view.record_of(cluster.id).last_writer() == node.key();  // its switchover may be undone
     note.data_mark =

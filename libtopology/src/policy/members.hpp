@@ -11,6 +11,8 @@ namespace topology::supervisor {
 
 // Adds the servers that are in the cluster now, and drops those whose membership has ended; see MemberStatus.
 void follow_members(std::vector<InstanceKey>& members, const Cluster& cluster, const Topology& topology);
+// Refuses a server that has a source or a replica, or that another cluster has on record.
+[[nodiscard]] Result<void> check_can_join(const Node& server, const ClusterId& cluster, const FleetView& view);
 // Brings the notes on the servers that are in the cluster up to date.
 void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& view);
 

@@ -8,6 +8,8 @@
 
 #include "core/format.hpp"
 #include "detection/receiver_restart.hpp"
+#include "policy/destroyed_gtids.hpp"
+#include "policy/intent.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_action.hpp"
@@ -61,6 +63,9 @@ class Assessment {
     result_.master = master_.key();
     result_.cluster.pause = own_.pause;
     result_.origins = facts.policy.origins(cluster);
+    if (const auto intent = intent_of(cluster, facts.view, facts.policy); intent.rebuilds) {
+      if_not_rewound_ = intent.rewinds_only ? Severity::weakens : Severity::note;
+    }
   }
 
   ClusterReadiness run() {
@@ -311,6 +316,17 @@ class Assessment {
     }
   }
 
+  void add_reuse(const InstanceKey& successor) {
+    const auto has_entries = [](const MemberNote& note) { return !note.may_hold.empty(); };
+    if (std::ranges::none_of(facts_.view.record_of(cluster_.id).notes, has_entries)) {
+      return;
+    }
+    if (auto problem = describe_reuse(successor, facts_.view); !problem.empty()) {
+      add(Severity::weakens, Kind::destroyed_gtids, successor, std::move(problem),
+          "start those servers so that they are examined, or rebuild or forget them");
+    }
+  }
+
   void add_successor() {
     if (master_.replicas.empty() && master_.extra_replicas.empty()) {
       add(Severity::prevents, Kind::no_replica, master_.key(), "it has no replica that could take its place",
@@ -321,6 +337,7 @@ class Assessment {
     result_.successor = choice_.successor;
     if (choice_.successor) {
       add_witnesses();
+      add_reuse(*choice_.successor);
       return;
     }
     const bool all_excluded = std::all_of(choice_.verdicts.begin(), choice_.verdicts.end(),
@@ -382,7 +399,8 @@ class Assessment {
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
                                .has_write_term = facts_.policy.durability(cluster_) == Durability::wait,
-                               .now = facts_.view.now});
+                               .now = facts_.view.now,
+                               .if_not_rewound = if_not_rewound_});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
@@ -460,6 +478,7 @@ class Assessment {
   const Topology& topology_;
   const Node& master_;
   const ClusterSettings own_ = facts_.policy.analysis.settings_of(cluster_);
+  std::optional<Severity> if_not_rewound_;
   Finding death_;
   Choice choice_;
   std::vector<InstanceKey> marker_followers_;

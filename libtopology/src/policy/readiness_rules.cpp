@@ -384,6 +384,23 @@ std::optional<Point> semi_sync_wait_point(const JudgedServer& server) {
                ServerSetting{name, "AFTER_SYNC"});
 }
 
+// A replica logs what it applies as it came, so the format matters only on a server that may be the master.
+std::optional<Point> rewind_settings(const JudgedServer& server) {
+  const auto& instance = server.instance;
+  const bool logs_rows = instance.binlog_format == "ROW";
+  if (!server.if_not_rewound || !server.if_unfit || !instance.log_bin ||
+      (logs_rows && instance.binlog_row_image == "FULL")) {
+    return std::nullopt;
+  }
+  const ServerSetting wanted{logs_rows ? "binlog_row_image" : "binlog_format", logs_rows ? "FULL" : "ROW"};
+  return point(
+      *server.if_not_rewound, Kind::rewind,
+      format("{} is {}, so it could not be rewound after a failover", wanted.name,
+             logs_rows ? instance.binlog_row_image : instance.binlog_format),
+      format("SET GLOBAL {} = {} on the replicas first, and the same in its option file", wanted.name, wanted.value),
+      wanted);
+}
+
 }  // namespace
 
 bool replicates_by_gtid(const Instance& replica) {
@@ -412,6 +429,7 @@ std::vector<Point> judge_settings(const JudgedServer& server) {
                           slow_receiver_stop,
                           not_receiving,
                           events_on_replica,
+                          rewind_settings,
                           optional_grants,
                           password_expiry,
                           certificate_expiry}) {

@@ -23,6 +23,8 @@ struct JudgedServer {
   const mysql::FailoverSettings* master_settings = nullptr;
   bool has_write_term = false;  // its cluster has Durability::wait
   SystemTime now{};
+  // What it means when it cannot be rewound; nothing unless its cluster allows automatic rebuilds.
+  std::optional<ReadinessPoint::Severity> if_not_rewound{};
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };

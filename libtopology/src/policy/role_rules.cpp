@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
@@ -99,10 +100,11 @@ class RoleRules {
     const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
     std::vector<recovery::PossibleAcker> possible;
     for (const auto* each : replicas_) {
-      const bool may_enlist = !record_.excludes(each->key()) && (!is_set_aside(*each) || is_essential(*each));
+      const bool is_last_resort = is_set_aside(*each) || destroyed_gtids_on(*each, view_) != nullptr;
+      const bool may_enlist = !record_.excludes(each->key()) && (!is_last_resort || is_essential(*each));
       if ((has_role(*each) || may_enlist) && !view_.note_on(each->key()).drain &&
           (!has_priorities || each->instance()->semi_sync.priority > 0)) {
-        possible.push_back({each->observation->instance, has_role(*each), is_set_aside(*each)});
+        possible.push_back({each->observation->instance, has_role(*each), is_last_resort});
       }
     }
     const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;

@@ -7,6 +7,7 @@
 
 #include "following.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/destroyed.hpp"
 #include "transactions.hpp"
 
 namespace topology::recovery {
@@ -49,7 +50,8 @@ void read_sets(Candidate& candidate, const Situation& situation) {
   candidate.has = can_apply ? candidate.received : executed;
   candidate.backlog = count_missing(candidate.has, executed);
   auto errant = situation.history.errant(contender);
-  candidate.serves = errant.transactions.empty() ? served_by(candidate, executed, situation) : TransactionSet();
+  const bool is_trusted = errant.transactions.empty() && find_destroyed(contender.state, contender.may_hold) == nullptr;
+  candidate.serves = is_trusted ? served_by(candidate, executed, situation) : TransactionSet();
   candidate.foreign = std::move(errant.foreign);
   const auto* channel = source_channel(contender.state, lost);
   if (channel != nullptr && is_from(*channel, lost)) {

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "core/format.hpp"
+#include "recovery/destroyed.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -312,6 +313,10 @@ Objections may_replicate(const Contender& replica, const Contender& source, cons
   add_changed_stream(replica, source, facts, found);
   if (source.state.offline_mode) {
     found.push_back({Refusal::locked, format("offline_mode is on on {}", source.state.key), Weight::risk});
+  }
+  if (const auto* const destroyed = recovery::find_destroyed(source.state, source.may_hold)) {
+    found.push_back({Refusal::errant_transactions, format("{} {}", source.state.key, recovery::describe(*destroyed)),
+                     Weight::risk});
   }
   if (!facts.position) {
     return found;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/format.hpp"
+#include "recovery/destroyed.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -111,6 +112,9 @@ Objections may_succeed(const Contender& server, const Vacancy& vacancy, const st
                                       : "")});
   }
   add_forbidden_places(server, vacancy, found);
+  if (const auto* const destroyed = recovery::find_destroyed(server.state, server.may_hold)) {
+    found.push_back({Refusal::errant_transactions, recovery::describe(*destroyed)});
+  }
   if (!errant.empty()) {
     found.push_back({Refusal::errant_transactions, errant, Weight::risk});
   }

@@ -1,4 +1,6 @@
 // Rewinds by a node: on request, and automatically.
+#include <fstream>
+
 #include "catch.hpp"
 #include "fencing/unacknowledged_commit.hpp"
 #include "topology/rewind.hpp"
@@ -46,6 +48,49 @@ TEST_CASE("after a final LOSSLESS verdict, a rebuild needs no --accept-data-loss
   CHECK_THAT(copy.output + copy.errors, Contains("RebuildProcesses would copy"));
   CHECK(shop.server().client({"rebuild", server}).exit_status == 0);
   cluster.check_rewound();
+}
+
+TEST_CASE("the fence stops the events of a privileged definer") {
+  RewindableCluster cluster("false");
+  auto& shop = cluster.shop;
+  e2e::crash_during_commit(shop, "INSERT INTO app.written VALUES (2)");
+  std::ofstream(shop[0].directory() / "my.cnf", std::ios::app) << "event_scheduler=ON\n";
+  shop.cluster().start(0);
+  e2e::await("the end of the scheduler", [&] { return shop[0].query("SELECT @@event_scheduler").scalar() == "OFF"; });
+  CHECK(sandbox::replication_status(shop[0]).empty());
+}
+
+TEST_CASE("a replica that returns with the GTIDs that a rewind has destroyed is not ok") {
+  auto plan = e2e::durable_pair(GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql));
+  plan.servers = 3;
+  RewindableCluster cluster("false", plan);
+  auto& shop = cluster.shop;
+  const auto client = [&](const std::vector<std::string>& arguments) { return shop.server().client(arguments); };
+  const auto has_extra_row = [&] { return !shop[2].query("SELECT 1 FROM app.written WHERE number = 2").empty(); };
+  const auto grants = [&](std::size_t at) { return shop[at].query("SHOW GRANTS FOR recovery").rows; };
+  e2e::await("the grants", [&] { return grants(2) == grants(0); });
+  REQUIRE(client({"disable-semi-sync-replica", shop[2].endpoint()}).exit_status == 0);
+  shop[2].kill();
+  e2e::crash_during_commit(shop, "INSERT INTO app.written VALUES (2)");
+  REQUIRE(client({"pause", "shop", "--reason", "test"}).exit_status == 0);
+  shop.cluster().start(0);
+  shop.cluster().start(2);
+  e2e::await("the extra row", has_extra_row);
+  shop[2].kill();
+  e2e::await("the rewind", [&] { return client({"rebuild", shop[0].endpoint()}).exit_status == 0; });
+  cluster.check_rewound();
+  REQUIRE(client({"resume", "shop"}).exit_status == 0);
+  const std::vector<std::string> back{"switchover", "shop", shop[0].endpoint(), "--force"};
+  auto dry = back;
+  dry.emplace_back("--dry-run");
+  e2e::await("the warning", [&] { return e2e::contains(client(dry).errors, "reuses the GTIDs"); });
+  e2e::await("the switchover", [&] { return client(back).exit_status == 0; });
+  for (const auto* number : {"3", "4", "5"})
+    shop[0].execute(std::string("INSERT INTO app.written VALUES (") + number + ")");
+  shop.cluster().start(2);
+  e2e::await_status(shop, "has GTIDs that the rebuild of " + shop[0].endpoint() + " has destroyed");
+  CHECK(has_extra_row());
+  CHECK(client({"switchover", "shop", shop[2].endpoint()}).exit_status != 0);
 }
 
 TEST_CASE("automatic rewinds make no copy, and go on after a restart of the node") {

@@ -82,6 +82,31 @@ TEST_CASE_METHOD(Recorded, "Only the exact reasons of release 0.4 make a downtim
   CHECK(states() == "ok ok downtimed");
 }
 
+TEST_CASE_METHOD(Recorded, "A member is diverged for as long as it has GTIDs that a rebuild has destroyed") {
+  const std::string gtid = "3e11fa47-71ca-11e1-9e33-c80aa9429562:5";
+  const DestroyedGtids destroyed{key("db1"), TransactionSet::parse(Flavour::mysql, gtid).value()};
+  for (const auto* const server : {"db2", "db3"}) {
+    (*notes)[key(server)] = {.key = key(server), .may_hold = {destroyed}};
+  }
+  fleet["db1"].executed_gtid_set = fleet["db3"].executed_gtid_set = gtid;
+  CHECK(states() == "ok ok diverged!");
+  CHECK(note_on(*notes, key("db2")).is_empty());
+  fleet["db2"].executed_gtid_set = gtid;  // the new transaction
+  CHECK(states() == "ok ok diverged!");
+  fleet["db3"].executed_gtid_set.clear();
+  CHECK(states() == "ok ok ok");
+  CHECK(note_on(*notes, key("db3")).is_empty());
+}
+
+TEST_CASE_METHOD(Recorded, "A server that is being added is a member until it replicates") {
+  const auto channels = std::exchange(fleet["db3"].channels, {});
+  (*notes)[key("db3")] = {.key = key("db3"), .is_joining = true};
+  CHECK(states() == "ok ok joining!");
+  fleet["db3"].channels = channels;
+  CHECK(states() == "ok ok ok");
+  CHECK(note_on(*notes, key("db3")).is_empty());
+}
+
 TEST_CASE("A record of release 0.4 has no members and no notes") {
   const auto record =
       decode_cluster_record(R"({"master":{"hostname":"db1","port":3306},"wait_count":{"wanted":1,"actual":1}})")

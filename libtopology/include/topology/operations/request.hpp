@@ -175,6 +175,7 @@ struct Report {
   // Of a rebuild; orchestrator::Control does not fill these in.
   RebuildMethod method = RebuildMethod::any;  // once it is chosen
   bool loses_data = false;                    // it needs Request::accept_data_loss
+  TransactionSet destroyed{};                 // see DestroyedGtids::gtids
 
   // Whether it has taken effect, or may have, and parts of it have failed.
   [[nodiscard]] bool has_errors() const noexcept {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "topology/destroyed_gtids.hpp"
 #include "topology/durability.hpp"
 #include "topology/master_watch.hpp"
 #include "topology/promotion_rule.hpp"
@@ -82,6 +83,8 @@ struct Contender {
   std::vector<std::shared_ptr<const Instance>> id_conflicts = {};
   // A recovery has waited three seconds for its applier, which makes progress and has not finished.
   bool is_slow = false;
+  // It has not been examined since these GTIDs were destroyed. If it has one, it is neither a successor nor a source.
+  std::vector<DestroyedGtids> may_hold = {};
 
   // By an operator or a hook, after the failure. Any other successor would be a second writer.
   [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }

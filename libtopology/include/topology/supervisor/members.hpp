@@ -16,7 +16,7 @@ namespace topology::supervisor {
 // A server stays a member until it is forgotten, joins another cluster, or gets an alias of its own.
 struct MemberStatus {
   enum class Role { none, master, replica, old_master };
-  // If several apply, the first one counts.
+  // If several apply, the first one counts; `joining` takes the place of `outside`.
   enum class State {
     unknown,     // it has not been probed recently
     rebuilding,  // its data is being replaced
@@ -24,13 +24,14 @@ struct MemberStatus {
     drained,
     downtimed,  // by an operator
     unreachable,
-    diverged,  // it has transactions that the master lacks
+    diverged,  // it has transactions that the master lacks, or GTIDs that a rebuild has destroyed
     outside,   // it does not replicate from the cluster
     broken,    // its replication has failed
     writable,  // although it is a replica
     stopped,
     lagging,
     ok,
+    joining,  // it is being added, and has not replicated yet
   };
   enum class SemiSync { off, source, replica };
 
@@ -52,9 +53,9 @@ struct MemberStatus {
 
 // In the order of the enumerators.
 inline constexpr auto member_role_names = std::to_array<std::string_view>({"none", "master", "replica", "old-master"});
-inline constexpr auto member_state_names =
-    std::to_array<std::string_view>({"unknown", "rebuilding", "incomplete", "drained", "downtimed", "unreachable",
-                                     "diverged", "outside", "broken", "writable", "stopped", "lagging", "ok"});
+inline constexpr auto member_state_names = std::to_array<std::string_view>(
+    {"unknown", "rebuilding", "incomplete", "drained", "downtimed", "unreachable", "diverged", "outside", "broken",
+     "writable", "stopped", "lagging", "ok", "joining"});
 inline constexpr auto member_semi_sync_names = std::to_array<std::string_view>({"off", "source", "replica"});
 
 [[nodiscard]] constexpr std::string_view to_string(MemberStatus::Role role) {

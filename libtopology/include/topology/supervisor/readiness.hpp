@@ -134,6 +134,8 @@ struct ReadinessPoint {
     certificate_expiry,   // of the server
     binary_log_size,      // max_binlog_size is so large that replicas are slow to connect
     quorum,               // too few of the program's nodes can write, so no recovery could be recorded
+    rewind,               // a setting of the server rules out the rewind that is allowed
+    destroyed_gtids,      // the successor would reuse GTIDs that another member may hold
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

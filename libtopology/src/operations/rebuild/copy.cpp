@@ -4,12 +4,14 @@
 #include "control/copy_questions.hpp"
 #include "control/rewind_statements.hpp"
 #include "core/pause.hpp"
+#include "engine/guards.hpp"
 #include "engine/server_queries.hpp"
 #include "operations/checks.hpp"
 #include "operations/moves.hpp"
 #include "operations/rebuild/copy_checks.hpp"
 #include "operations/rebuild/rewind_plan.hpp"
 #include "operations/rejoin/skipped_transactions.hpp"
+#include "recovery/destroyed.hpp"
 
 namespace topology::operations {
 
@@ -76,6 +78,11 @@ Done check_donor(Operation& operation, Server& server, Server& master, Server& d
   auto done = co_await donor.read();
   if (done && &donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
     done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
+  }
+  const auto suspected = described(operation, donor).may_hold;
+  if (const auto* const destroyed = recovery::find_destroyed(donor.state, suspected); done && destroyed != nullptr) {
+    done =
+        operation.refuse(Refusal::errant_transactions, "the donor {} {}", donor.key(), recovery::describe(*destroyed));
   }
   if (done && &donor != &master) {
     auto data = transactions_of(donor);

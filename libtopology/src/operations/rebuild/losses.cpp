@@ -7,6 +7,7 @@
 #include "operations/rebuild/saved_transactions.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
+#include "recovery/destroyed.hpp"
 
 namespace topology::operations {
 namespace {
@@ -63,6 +64,7 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
   if (server.state.executed.empty() && server.state.binlog_state.empty()) {
     extra.ranges.emplace_back("whatever it holds, since it has no GTIDs to compare");
   }
+  operation.report.destroyed = recovery::own_extra_gtids(server.state, master.state);
   operation.report.lines = extra.ranges;
   operation.report.extra_transactions = extra.count;
   const bool is_covered = rewind && is_covered_by(*rewind, server, master);

@@ -1,6 +1,7 @@
 // Makes a diverged server a replica again, by a rewind or else by a copy. All that can be checked is checked before its
 // data is changed.
 #include "operations/checks.hpp"
+#include "operations/events.hpp"
 #include "operations/functions.hpp"
 #include "operations/rebuild/channel.hpp"
 #include "operations/rebuild/copy.hpp"
@@ -8,6 +9,7 @@
 #include "operations/rebuild/losses.hpp"
 #include "operations/rebuild/rewind.hpp"
 #include "topology/recovery/fence.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::operations {
 namespace {
@@ -141,12 +143,14 @@ class Rebuild {
 
   Done carry_out(RewindPlan& plan) {
     plan.progress.saved_to = operation_.report.saved_to;
+    plan.progress.destroyed = operation_.report.destroyed;
     auto done = co_await record_progress(operation_, plan.progress);
     if (done) {
       done = co_await detach();
     }
     if (done && is_dry_run()) {
-      done = co_await predict_rewind(plan.progress);
+      mysql::ResetGtids rewound{plan.progress.target, plan.progress.slave_position};
+      done = co_await predict(std::move(rewound));
     }
     if (!done || is_dry_run()) {
       co_return done;
@@ -160,9 +164,9 @@ class Rebuild {
     co_return done;
   }
 
-  // The model has no rows to undo, and the comparisons would ask the real server.
-  Done predict_rewind(const RewindProgress& progress) {
-    const mysql::Change reset = mysql::ResetGtids{progress.target, progress.slave_position};
+  // The model has no rows to undo or copy, and the comparisons would ask the real server.
+  Done predict(mysql::ResetGtids gtids) {
+    const mysql::Change reset = std::move(gtids);
     auto done = co_await operation_.attempt(server_, reset);
     server_.approved_source = &master_;
     if (done) {
@@ -210,6 +214,8 @@ class Rebuild {
     }
     const auto losses = describe_losses(report);
     if (done && operation_.options.rebuilds_by_hook && is_dry_run()) {
+      mysql::ResetGtids as_master{logged_gtids(master_.state), transactions_of(master_)};
+      done = co_await predict(std::move(as_master));
       report.message = format("RebuildProcesses would copy {} to {}{}", donor_.key(), server_.key(), losses);
     } else if (done) {
       done = co_await replace_data();
@@ -277,6 +283,9 @@ class Rebuild {
       }
       attachment_ = std::move(*planned);
     }
+    if (server_.state.version.is_mariadb()) {  // read_only does not stop the events of a privileged definer
+      done = co_await stop_events(operation_, server_);
+    }
     if (done && !server_.state.channels.empty()) {
       Changes stop{mysql::StopThreads{server_.state.channels.front().name}};
       done = co_await operation_.apply(server_, std::move(stop));
@@ -309,9 +318,10 @@ class Rebuild {
   }
 
   [[nodiscard]] Error with_way_out(const Error& error) const {
-    const auto both = format("{} {}", server_.key(), master_.key());
-    return refusal("{}; {} is left without a source; {}to try again run rebuild {} --force", text_of(error),
-                   server_.key(), is_copied_ ? format("to keep the copy run attach-replica {}, or ", both) : "", both);
+    const auto keep = client_command({"attach-replica", server_.key(), master_.key()});
+    return refusal("{}; {} is left without a source; {}to try again run {} --force", text_of(error), server_.key(),
+                   is_copied_ ? format("to keep the copy run {}, or ", keep) : "",
+                   client_command({"rebuild", server_.key(), master_.key()}));
   }
 
   [[nodiscard]] bool is_dry_run() const { return server_.connect_options().model != nullptr; }

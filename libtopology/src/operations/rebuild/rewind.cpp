@@ -14,10 +14,15 @@ namespace {
 // Without a key, each row may need a table scan.
 constexpr std::chrono::seconds longest_undo{60};
 
-Done check_unchanged(Server& server, const RewindProgress& progress) {
+Result<void> check_unchanged(const ServerState& server, const RewindProgress& progress) {
+  return server.read_only && logged_gtids(server) == progress.logged
+             ? Result<void>()
+             : refusal("it has taken writes during the rewind, or is writable");
+}
+
+Done read_unchanged(Server& server, const RewindProgress& progress) {
   const auto read = co_await server.read();
-  const bool is_unchanged = server.state.read_only && logged_gtids(server.state) == progress.logged;
-  co_return !read || is_unchanged ? read : refusal("it has taken writes during the rewind, or is writable");
+  co_return read ? check_unchanged(server.state, progress) : read;
 }
 
 // Takes changes from the end, as many as fit into one request.
@@ -74,7 +79,7 @@ Done send_undo(Operation& operation, Server& server, const RewindPlan& plan) {
 // No replica would acknowledge the commit, and super_read_only would refuse it. The change of access also journals the
 // session, so that the next leader ends it.
 Done undo_rows(Operation& operation, Server& server, const RewindPlan& plan) {
-  auto done = co_await check_unchanged(server, plan.progress);
+  auto done = co_await read_unchanged(server, plan.progress);
   if (done && server.state.semi_sync.master_enabled) {
     const mysql::Change no_source_role = mysql::SemiSyncSource();
     done = co_await operation.attempt(server, no_source_role);
@@ -129,15 +134,37 @@ Done end_dump_threads(Operation& operation, Server& server) {
   co_return refusal("a client keeps reading its binary logs");
 }
 
+// MariaDB's read_only admits privileged writers, and the reset would remove such a commit from the log but not from its
+// table. The lock belongs to the session, and ResetGtids releases it once the logs have their new state.
+Done reset_under_lock(Operation& operation, Server& server, const RewindProgress& progress) {
+  const auto turn = co_await server.take_turn();
+  if (!turn) {
+    co_return turn.error();
+  }
+  const auto deadline = Clock::now() + 2 * operation.options.statement_timeout;
+  mysql::Change part = mysql::LockCommits();
+  auto done = co_await send_part(operation, **turn, part, deadline);
+  if (done) {
+    const auto state = co_await (*turn)->read_state(deadline);
+    done = state ? check_unchanged(*state, progress) : state.error();
+  }
+  if (done) {
+    part = mysql::ResetGtids{progress.target, progress.slave_position};
+    done = co_await send_part(operation, **turn, part, deadline);
+  }
+  co_return done;
+}
+
 Done try_reset(Operation& operation, Server& server, const RewindProgress& progress) {
-  auto done = Result<void>();
-  if (server.state.version.is_mariadb()) {
-    done = co_await end_dump_threads(operation, server);
-  }
-  if (done) {
-    done = co_await check_unchanged(server, progress);
-  }
-  if (done) {
+  const bool is_mariadb = server.state.version.is_mariadb();
+  auto checks = is_mariadb ? end_dump_threads(operation, server) : read_unchanged(server, progress);
+  auto done = co_await std::move(checks);
+  if (done && is_mariadb) {
+    done = co_await reset_under_lock(operation, server, progress);
+    server.renew_session();  // which releases the lock after a failure
+    const auto read = co_await server.read();
+    done = done ? read : done;
+  } else if (done) {
     const mysql::Change reset = mysql::ResetGtids{progress.target, progress.slave_position};
     done = co_await operation.attempt(server, reset);
   }

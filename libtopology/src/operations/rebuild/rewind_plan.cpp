@@ -11,6 +11,7 @@
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/skipped_transactions.hpp"
+#include "recovery/destroyed.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 
@@ -25,6 +26,11 @@ struct RewindSettings {
 };
 
 Result<void> check_divergence(Operation& operation, const Server& server, const Server& master) {
+  for (const auto& each : described(operation, server).may_hold) {
+    if (recovery::find_destroyed(server.state, {&each, 1}) != nullptr && recovery::has_any_of(master.state, each)) {
+      return refusal("it {}, and {} has the same GTIDs", recovery::describe(each), master.key());
+    }
+  }
   if (!overtaken_errant(operation, server, master).empty()) {
     return refusal("a shared transaction follows an extra one");
   }
@@ -61,7 +67,7 @@ boost::asio::awaitable<Result<RewindSettings>> check_rewind_settings(Server& ser
     co_return refusal("binlog_row_image is not FULL");
   }
   RewindSettings found{row.flag("is_durable"), row.number<std::size_t>("max_packet").value_or(0), *position};
-  if (const auto missing = mysql::missing_rewind_privileges(*grants, version); !missing.empty()) {
+  if (const auto missing = mysql::missing_rewind_privileges(*grants, server.state); !missing.empty()) {
     found.missing_grant = mysql::grant_text(join(missing, ", "), row.text("account"));
     co_return found;
   }
@@ -278,7 +284,11 @@ boost::asio::awaitable<Result<binlog::Tail>> read_tail(const Operation& operatio
     co_return refusal(
         "its binary logs do not match its GTIDs; a transaction is tagged, missing or still being written");
   }
-  co_return tail;
+  if (!tail) {
+    co_return tail;
+  }
+  const auto done = co_await leave_out_virtual_columns(server, *tail);
+  co_return done ? std::move(tail) : done.error();
 }
 
 boost::asio::awaitable<Result<RewindPlan>> plan_rewind(Operation& operation, Server& server, Server& master,

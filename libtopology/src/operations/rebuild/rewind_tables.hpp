@@ -10,4 +10,8 @@ namespace topology::operations {
 // row images would cancel although child rows are wrong.
 [[nodiscard]] Done check_tables(Server& server, const binlog::Tail& tail);
 
+// The server computes a virtual column again for the undo, perhaps in another time zone. Its value is stored nowhere
+// unless it is in an index.
+[[nodiscard]] Done leave_out_virtual_columns(Server& server, binlog::Tail& tail);
+
 }  // namespace topology::operations

@@ -129,6 +129,20 @@ TEST_CASE("a verdict does not cover a write that reuses a GTID after the reset")
   pair.check_refused("would destroy transactions");
 }
 
+TEST_CASE("a privileged client cannot commit between the last check and the reset") {
+  if (is_mysql) return;  // super_read_only admits no client
+  DivergedPair pair(keyless, keyless_delete);
+  bool has_tried = false;
+  pair.cluster.before_statement([&](const auto&, const std::string& text) {
+    if (text.starts_with("RESET MASTER") && !std::exchange(has_tried, true)) {
+      CHECK_THROWS_WITH(pair.write("SET lock_wait_timeout = 0; INSERT INTO keyless VALUES (2)"),
+                        Catch::Contains("Lock wait timeout"));
+    }
+  });
+  pair.check_rewound();
+  CHECK(has_tried);
+}
+
 TEST_CASE("an undo that fails is rolled back") {
   DivergedPair pair("", std::string(DivergedPair::some_changes) + "SET sql_log_bin = 0; DELETE FROM t WHERE id = 7");
   const auto before = DivergedPair::contents_of(pair.old_master);

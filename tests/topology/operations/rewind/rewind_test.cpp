@@ -106,6 +106,33 @@ TEST_CASE("triggers, partitions and foreign keys that have not acted do not prev
       .check_rewound();
 }
 
+TEST_CASE("statements that change no rows, and the deletion of a new parent, do not prevent a rewind") {
+  DivergedPair(
+      "CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE ON UPDATE CASCADE);"
+      "INSERT INTO child VALUES (1)",
+      "FLUSH PRIVILEGES; INSERT INTO t VALUES (7, 7, ''); analyze table t; UPDATE t SET id = 8 WHERE id = 7;"
+      "DELETE FROM t WHERE id = 8; FLUSH SLOW LOGS")
+      .check_rewound();
+}
+
+TEST_CASE("a virtual column that depends on the time zone does not fail the verification") {
+  DivergedPair(
+      "CREATE TABLE visits (id INT PRIMARY KEY, seen TIMESTAMP NULL, day DATE AS (DATE(seen)) VIRTUAL);"
+      "INSERT INTO visits (id, seen) VALUES (1, '2020-01-01 23:00')",
+      "SET time_zone = '+09:00'; INSERT INTO visits (id, seen) VALUES (2, '2020-01-02 01:00');"
+      "DELETE FROM visits WHERE id = 1")
+      .check_rewound();
+}
+
+TEST_CASE("a history with a tagged GTID needs a privilege, which is checked first") {
+  if (!is_mysql_since({8, 3, 0})) return;
+  DivergedPair pair("SET gtid_next = 'AUTOMATIC:tag'; UPDATE t SET s = 1", DivergedPair::some_changes);
+  pair.write("SET sql_log_bin = 0; REVOKE TRANSACTION_GTID_TAG ON *.* FROM recovery");
+  pair.check_refused("GRANT TRANSACTION_GTID_TAG ON *.* TO");
+  pair.write("SET sql_log_bin = 0; GRANT TRANSACTION_GTID_TAG ON *.* TO recovery");
+  pair.check_rewound();
+}
+
 TEST_CASE("a rewind reads several files, with compression and without checksums") {
   const std::string compress =
       is_mysql ? "SET binlog_transaction_compression = ON;" : "SET GLOBAL log_bin_compress = ON;";

@@ -82,6 +82,15 @@ TEST_CASE_METHOD(WrittenLog, "a position is not taken from GTIDs that are out of
   CHECK_THAT(refusal(), Catch::Contains("out of order"));
 }
 
+TEST_CASE_METHOD(WrittenLog, "a deletion whose cascades are logged has no hidden effects") {
+  const unsigned flags = GENERATE(0U, 0x10U);
+  begin(6);
+  add(static_cast<Type>(static_cast<unsigned>(Type::write_rows_v2) + 2),
+      little_endian(1, 6) + little_endian(flags, 2) + little_endian(2, 2) + "\1\1\1");
+  add(Type::xid);
+  CHECK(std::move(reader).finish().value().tables.begin()->second.has_deletes == (flags == 0));
+}
+
 TEST_CASE_METHOD(WrittenLog, "the unused bits of a bitmap do not distinguish rows") {
   begin(6);
   insert("\x01\xFF");
