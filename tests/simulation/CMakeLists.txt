@@ -1,6 +1,7 @@
 # The real supervisor against simulated servers: see docs/develop/simulator.md.
 add_library(simulated_servers STATIC
-  world/queries.cpp world/replication.cpp world/statements.cpp world/text.cpp world/variables.cpp world/world.cpp)
+  world/queries.cpp world/replication.cpp world/rewinds.cpp world/statements.cpp world/text.cpp world/variables.cpp
+  world/world.cpp)
 orchestrator_configure_target(simulated_servers)
 target_include_directories(simulated_servers PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(simulated_servers PUBLIC fmt::fmt)
@@ -22,7 +23,7 @@ if(ORCHESTRATOR_SANITIZE OR NOT TARGET orchestrator_leader)
   return()
 endif()
 add_executable(simulate faults.cpp group.cpp judge.cpp judge_end.cpp judge_holds.cpp judge_losses.cpp judge_term.cpp
-  judge_waits.cpp leader.cpp main.cpp node_process.cpp name_service.cpp run.cpp schedule.cpp session.cpp)
+  judge_waits.cpp leader.cpp main.cpp node_process.cpp name_service.cpp run.cpp saved_transactions.cpp schedule.cpp session.cpp)
 orchestrator_configure_target(simulate)
 target_include_directories(simulate PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
 target_link_libraries(simulate PRIVATE simulated_servers orchestrator_leader Boost::program_options)

@@ -16,7 +16,7 @@ using topology::VoterView;
 
 namespace {
 
-// The keys of `orchestrator setup`, without rebuilds.
+// The keys of `orchestrator setup`, without copies.
 orchestrator::Configuration configuration_of_setup(const WorldOptions& world, std::chrono::seconds write_alone_after) {
   std::string text = R"({
     "MySQLTopologyUser": "orchestrator", "MySQLTopologyPassword": "simulated",
@@ -24,7 +24,8 @@ orchestrator::Configuration configuration_of_setup(const WorldOptions& world, st
     "ClusterNameToAlias": {".": "shop"}, "RestoreSettingsAfterRecovery": false,
     "Clusters": [{"Match": "alias=shop", "Protect": true, "RecoverNonWriteableMaster": true,
                   "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true, "Durability": )";
-  text += world.has_timeout ? R"("lose"}]})" : R"("wait"}]})";
+  text += world.has_timeout ? R"("lose")" : R"("wait")";
+  text += world.rewinds ? R"(, "AutoRebuild": "rewind"}], "RebuildSaveDirectory": "saved"})" : "}]}";
   auto loaded =
       orchestrator::load_configuration({.paths = {}, .text = text}, [](std::string_view) { return std::nullopt; });
   if (!loaded.configuration) throw std::logic_error(orchestrator::report_of(loaded));

@@ -8,6 +8,17 @@ namespace simulation {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+// Rows are numbered in the order of their commits, so a replica that only lags lacks no row before its last one.
+bool has_other_rows(const Server& replica, const Server& master) {
+  auto last = replica.rows.size();
+  while (last > 0 && !replica.rows.test(last - 1)) --last;
+  return ((replica.rows ^ master.rows) << (replica.rows.size() - last)).any();
+}
+
+}  // namespace
+
 bool Judge::follows_writer(Host server) const {
   for (auto hops = world_.servers.size(); hops > 0 && server != writer_; --hops) {
     const auto& own = world_.servers[server];
@@ -40,12 +51,16 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     if (server.is_writable()) report_("extra-writer", name_of(host) + " is writable beside the master");
     const auto& channel = server.channel;
     const bool is_attached = channel && !channel->source_name.starts_with("//") && follows_writer(channel->source);
-    if (is_attached && (server.rows & ~world_.servers[writer_].rows).any() &&
+    // No GTID shows a row that a rewind has undone elsewhere, once its GTID has been issued again.
+    if (is_attached && (server.rows & ~world_.servers[writer_].rows & ~world_.undone).any() &&
         (server.is_connected() || moved_to_[host] == channel->source))
       report_("diverged-replica", name_of(host) + " replicates with rows that its master lacks");
     const auto member = std::ranges::find(status->members, key_of(host), &MemberStatus::key);
     const bool is_ok = member != status->members.end() && member->state == MemberStatus::State::ok;
-    if (is_ok != follows_writer(host) && !is_held(host)) {
+    const bool is_sound = follows_writer(host) && !has_other_rows(server, world_.servers[writer_]);
+    if (is_sound && member != status->members.end() && has(member->problem, "GTIDs that the rebuild of")) {
+      report_("exception:unexamined-member", name_of(host) + " has the master's rows, which nothing proves");
+    } else if (is_ok != is_sound && !is_held(host)) {
       report_("false-status", fmt::format("{} is {}shown as ok{}", name_of(host), is_ok ? "" : "not ",
                                           member == status->members.end() ? "" : ": " + member->problem));
     }

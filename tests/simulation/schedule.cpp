@@ -172,6 +172,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.world.uses_full_names = true;
   } else if (word == "lose") {
     schedule.world.has_timeout = true;
+  } else if (word == "rewind") {
+    schedule.world.rewinds = true;
   } else if (word == "role-in-file") {
     schedule.world.has_role_in_option_file = true;
   } else if (word.starts_with("alone=")) {
@@ -180,7 +182,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
     throw std::invalid_argument(fmt::format(
-        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, role-in-file, full-names, alone= or seed=", word));
+        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, rewind, role-in-file, full-names, alone= or seed=",
+        word));
   }
 }
 
@@ -230,6 +233,7 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   for (auto at = schedule.events.size(); at-- > 0;) remove(simpler.emplace_back(schedule).events, at);
   if (schedule.world.uses_full_names) simpler.emplace_back(schedule).world.uses_full_names = false;
   if (schedule.world.has_role_in_option_file) simpler.emplace_back(schedule).world.has_role_in_option_file = false;
+  if (schedule.world.rewinds) simpler.emplace_back(schedule).world.rewinds = false;
   if (schedule.world.has_timeout) simpler.emplace_back(schedule).world.has_timeout = false;
   if (schedule.write_alone_after.count() > 0) simpler.emplace_back(schedule).write_alone_after = {};
   if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
@@ -261,6 +265,7 @@ std::string to_string(const Schedule& schedule) {
   auto text = fmt::format("{} servers={} pace={} retry={} seed={}", world.vendor == Vendor::mysql ? "mysql" : "mariadb",
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
   if (world.has_timeout) text += " lose";
+  if (world.rewinds) text += " rewind";
   if (world.has_role_in_option_file) text += " role-in-file";
   if (world.uses_full_names) text += " full-names";
   if (const auto alone = schedule.write_alone_after.count(); alone > 0) text += fmt::format(" alone={}", alone);
@@ -291,6 +296,7 @@ Schedule random_schedule(std::uint32_t seed) {
   schedule.world.uses_full_names = dice.below(2) == 0;
   schedule.world.has_timeout =
       schedule.write_alone_after.count() == 0 && dice.below(schedule.world.servers == 2 ? 2 : 10) == 0;
+  schedule.world.rewinds = dice.below(3) == 0;
   return schedule;
 }
 

@@ -10,6 +10,7 @@
 #include "mysql/without_throwing.hpp"
 #include "node_process.hpp"
 #include "result_sets.hpp"
+#include "world/statements.hpp"
 #include "world/text.hpp"
 
 namespace topology::mysql {
@@ -130,10 +131,14 @@ asio::awaitable<Result<ResultSet>> Session::execute(std::string statement, Deadl
   co_return std::move(answer->results.front());
 }
 
-// Sessions and commit groups are not simulated, so the log never shows a bypass.
-asio::awaitable<Result<void>> Session::read_binary_logs(std::string /*file*/,
-                                                        std::function<void(std::string_view)> /*take*/) {
-  co_return Result<void>();
+// Without rewinds the log is left empty, which saves time: it would never show a bypass of semi-sync.
+asio::awaitable<Result<void>> Session::read_binary_logs(std::string file, std::function<void(std::string_view)> take) {
+  const auto& world = NodeProcess::current().world;
+  if (!world.options.rewinds) co_return Result<void>();
+  const auto deadline = std::chrono::steady_clock::now() + 30s;
+  const auto answered = co_await ping(deadline);
+  if (answered) std::ranges::for_each(simulation::log_events(world, links.at(this)->session->server, file), take);
+  co_return answered;
 }
 
 asio::awaitable<Result<void>> Session::ping(Deadline deadline) {

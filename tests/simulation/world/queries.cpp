@@ -127,8 +127,8 @@ Reply binary_logs(const Call& call) {
 }
 
 Reply logged_before(const Call& call) {
-  Gtids all{};
-  Transaction last;
+  auto all = call.server.purged;
+  auto last = call.server.last_purged();
   const auto file = named_file(call);
   const auto offset = call.text.starts_with("SELECT") ? leading_number(after(call.text, "', ")) : 0;
   std::size_t count = 0;
@@ -195,6 +195,10 @@ Reply long_writes(const Call& call) {
   auto reply = client_sessions(call);
   std::erase_if(reply.table.rows, [](const auto& row) { return row.back() == "0"; });
   return reply;
+}
+
+Reply position_origin(const Call& call) {
+  return one_row({{"is_set", call.process.has_set_position ? "1" : "0"}, {"has_tables", "1"}});
 }
 
 // No server is a snapshot of another.
@@ -267,6 +271,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SHOW RELAYLOG EVENTS", "", relay_log_events},
     {"SELECT BINLOG_GTID_POS", "", logged_before},
     {"SELECT ", "help_category", file_times},
+    {"SELECT GLOBAL_VALUE_ORIGIN", "", position_origin},
     {"SELECT ", " AS has_tables", no_rows},
     {"SELECT ID, USER", "'unauthenticated user'", client_sessions},
     {"SELECT ID, USER", "FOR UPDATE", long_writes},

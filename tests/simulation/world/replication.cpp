@@ -23,13 +23,22 @@ std::optional<std::size_t> start_of_dump(const World& world, const Server& repli
   if (!world.is_mariadb()) {
     const auto own = channel.source;
     const bool is_ahead = std::max(replica.logged[own], channel.last_retrieved[own]) > source.logged[own];
-    return is_ahead ? std::nullopt : std::optional<std::size_t>(0);
+    const bool has_purged = std::ranges::equal(source.purged, replica.logged, std::less_equal());
+    return is_ahead || !has_purged ? std::nullopt : std::optional<std::size_t>(0);
   }
   const auto& position = channel.io_position;
   for (auto at = source.log.size(); at > 0; --at) {
     if (source.log[at - 1].origin == position.origin && source.log[at - 1].sequence == position.sequence) return at;
   }
-  return position.sequence == 0 ? std::optional<std::size_t>(0) : std::nullopt;
+  const auto start = source.last_purged();
+  if (position.sequence == start.sequence && (start.sequence == 0 || position.origin == start.origin)) return 0;
+  // Without gtid_strict_mode, a source that lacks the position skips all up to a later transaction of the same server.
+  const auto later = std::ranges::find_if(source.log, [&](const Transaction& each) {
+    return each.origin == position.origin && each.sequence > position.sequence;
+  });
+  const bool is_gap =
+      source.reset_entries > 0 && position.sequence > source.purged[position.origin] && later != source.log.end();
+  return is_gap ? std::optional(static_cast<std::size_t>(later - source.log.begin())) : std::nullopt;
 }
 
 }  // namespace

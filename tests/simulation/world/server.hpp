@@ -1,6 +1,7 @@
 // The state of one simulated database server. It shares no code with the product's model of servers.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bitset>
 #include <chrono>
@@ -27,7 +28,8 @@ inline constexpr Host most_servers = 5;
 inline constexpr Host first_node = most_servers;
 inline constexpr Host host_count = first_node + 3;
 
-// Each transaction inserts one row, whose number is unique in the run. A GTID may be used twice after a crash.
+// Each transaction inserts one row, whose number is unique in the run; see World::undos for the exception. A GTID may
+// be used twice after a crash or a rewind.
 using Rows = std::bitset<16'384>;
 
 struct Transaction {
@@ -63,6 +65,12 @@ struct Table {
   std::vector<std::vector<std::string>> rows{};  // "NULL" stands for NULL
 };
 
+// What a transaction does to one row.
+struct RowChange {
+  std::size_t row = 0;
+  bool inserts = true;
+};
+
 // A connection of orchestrator or an operator. Statements that were sent still run after the client has left.
 struct Session {
   std::uint64_t id = 0;
@@ -80,6 +88,7 @@ struct Session {
   std::int64_t user_variable = 0;
   bool awaits_global_lock = false;
   bool holds_global_lock = false;
+  std::vector<RowChange> replayed{};  // by BINLOG statements, and not committed yet
 };
 
 struct WaitingCommit {
@@ -148,6 +157,7 @@ struct Process {
   std::int64_t acknowledged_commits = 0;
   std::int64_t bypassed_commits = 0;
   std::int64_t times_switched_off = 0;
+  bool has_set_position = false;         // by SET GLOBAL gtid_slave_pos
   bool has_timed_out = false;            // semi-sync is off until a replica has caught up
   std::optional<Time> last_unflushed{};  // when it last did not flush each commit
   std::optional<Time> ends_at{};         // it is shutting down
@@ -160,8 +170,10 @@ struct Server {
   std::vector<std::size_t> file_starts{0};  // in the log
   std::set<std::size_t> stopped_files{};    // the numbers of those that a shutdown has ended
   Gtids logged{};
-  Rows rows{};                   // with those of waiting commits, which a crash recovery completes
-  Transaction slave_position{};  // MariaDB
+  Gtids purged{};                 // before the log, since it was reset
+  std::size_t reset_entries = 0;  // that earlier logs had
+  Rows rows{};                    // with those of waiting commits, which a crash recovery completes
+  Transaction slave_position{};   // MariaDB
   // How much of the log InnoDB has flushed, and gtid_slave_pos at that moment.
   std::size_t flushed = 0;
   Transaction flushed_slave_position{};
@@ -170,6 +182,11 @@ struct Server {
   std::optional<Process> process{};
   Time applier_lag{};
 
+  // MariaDB's gtid_binlog_pos at the start of the log.
+  [[nodiscard]] Transaction last_purged() const {
+    const auto* const last = std::ranges::max_element(purged);
+    return {static_cast<Host>(last - purged.begin()), *last};
+  }
   [[nodiscard]] bool is_writable() const { return process && process->settings.read_only == 0; }
   [[nodiscard]] bool is_connected() const { return channel && channel->receiver && channel->receiver->dump != 0; }
 };

@@ -81,7 +81,9 @@ Reply set_global(const Call& call) {
 Reply set_slave_position(const Call& call) {
   const auto& channel = call.server.channel;
   if (channel && (channel->receiver || channel->is_applying)) return changed(1198);
-  call.server.slave_position = parse_gtids(Vendor::mariadb, literals(call.text).back()).at(0);
+  const auto position = parse_gtids(Vendor::mariadb, literals(call.text).back());
+  call.server.slave_position = position.empty() ? Transaction() : position.front();
+  call.process.has_set_position = true;
   return changed();
 }
 
@@ -214,7 +216,7 @@ constexpr auto changes = std::to_array<Rule>({
 Reply execute(World& world, Session& session, std::string_view statement) {
   auto& server = world.servers[session.server];
   if (server.process->ends_at && !world.is_mariadb()) return {.error = 1053};
-  for (const auto rules : {query_rules(), std::span<const Rule>(changes)}) {
+  for (const auto rules : {rewind_rules(), query_rules(), std::span<const Rule>(changes)}) {
     for (const auto& rule : rules) {
       if (statement.starts_with(rule.start) && has(statement, rule.part)) {
         return rule.run({world, session, session.server, server, *server.process, statement});

@@ -36,6 +36,10 @@ struct Rule {
 };
 
 [[nodiscard]] std::span<const Rule> query_rules();
+[[nodiscard]] std::span<const Rule> rewind_rules();
+
+// The events of the binary logs from that file on, without checksums.
+[[nodiscard]] std::vector<std::string> log_events(const World& world, Host host, std::string_view first_file);
 
 // Nothing if this vendor has no such variable.
 [[nodiscard]] std::optional<std::string> variable(const Call& call, std::string_view name);

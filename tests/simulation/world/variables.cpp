@@ -59,7 +59,7 @@ std::string owned_gtids(const Call& call) {
 }
 
 Transaction last_logged(const Server& server) {
-  return server.log.empty() ? Transaction() : server.log.back();
+  return server.log.empty() ? server.last_purged() : server.log.back();
 }
 
 std::string current_position(const Call& call) {
@@ -115,7 +115,7 @@ const Variables system_variables{
     {"event_scheduler", "=", "OFF"},
     {"performance_schema", "", "ON"},
     {"gtid_mode", "", "ON"},
-    {"gtid_purged", "", ""},
+    {"gtid_purged", "", [](const Call& call) { return mysql_gtids(call.server.purged); }},
     {"gtid_executed", "", [](const Call& call) { return mysql_gtids(call.process.executed); }},
     {"gtid_owned", "", owned_gtids},
     {"", "gtid_domain_id", "0"},
@@ -133,7 +133,8 @@ const Variables system_variables{
 
 const Variables status_variables{
     {"Uptime", "=", uptime},
-    {"", "Innodb_lsn_flushed", [](const Call& call) { return std::to_string(call.server.flushed * 1000); }},
+    {"", "Innodb_lsn_flushed",
+     [](const Call& call) { return std::to_string((call.server.reset_entries + call.server.flushed) * 1000); }},
     {"Rpl_semi_sync_source_status", "Rpl_semi_sync_master_status",
      [](const Call& call) { return on_or_off(call.process.waits_for_replicas()); }},
     {"Rpl_semi_sync_source_clients", "Rpl_semi_sync_master_clients",

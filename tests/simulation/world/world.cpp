@@ -125,11 +125,16 @@ void World::write(Host server) {
   }
 }
 
+std::vector<RowChange> World::changes_of(const Transaction& transaction) const {
+  const auto undo = undos.find(transaction.row);
+  return undo == undos.end() ? std::vector{RowChange{transaction.row}} : undo->second;
+}
+
 void World::commit(Host server, const Transaction& transaction, WaitingCommit::Owner owner) {
   auto& own = servers[server];
   own.log.push_back(transaction);
   own.logged[transaction.origin] = transaction.sequence;
-  own.rows.set(transaction.row);
+  for (const auto& [row, inserts] : changes_of(transaction)) own.rows.set(row, inserts);
   own.process->waiting.push_back({transaction, own.log.size(), ++last_id_, owner, now});
   if (own.process->has_timed_out) ++own.process->bypassed_commits;
   if (!own.process->waits_for_replicas()) complete_commit(server, {});

@@ -25,6 +25,7 @@ struct WorldOptions {
   bool has_role_in_option_file = false;  // rpl_semi_sync_replica_enabled, as release 0.5 advised
   bool uses_full_names = false;          // for sources, while the nodes know the servers by their short names
   bool has_timeout = false;              // semi-sync waits for World::semi_sync_timeout, as under Durability "lose"
+  bool rewinds = false;                  // the leader may rewind old masters, and the binary logs can be streamed
 };
 
 struct WorldEvents {
@@ -70,6 +71,7 @@ class World {
   // For the statements.
   void commit(Host server, const Transaction& transaction, WaitingCommit::Owner owner);
   [[nodiscard]] Transaction next_transaction(Host server);
+  [[nodiscard]] std::vector<RowChange> changes_of(const Transaction& transaction) const;
   void complete_commit(Host server, const std::vector<Host>& replicas);
   // Completes the waiting commits without a replica.
   void release_commits(Host server);
@@ -81,6 +83,9 @@ class World {
   WorldEvents events;
   Time now{};
   std::vector<Server> servers;
+  // The transactions that BINLOG statements have made, by the number that stands in the place of their row.
+  std::map<std::size_t, std::vector<RowChange>> undos;
+  Rows undone;  // on any server
 
  private:
   void crash(Host host);
