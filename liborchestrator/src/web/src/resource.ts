@@ -36,6 +36,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/group/report': ['group'],
   '/hooks': [],
   '/instances': ['topology'],
+  '/instances/{host}/{port}/copy-check': [],
   '/node': ['group'],
   '/openapi.json': [],
   '/operations': ['topology'],

@@ -14,11 +14,16 @@ export interface Entry {
 const required = (label: string) => ({ label, isRequired: true });
 const optional = (label: string) => ({ label, isRequired: false });
 const isErrant = (instance: Instance): boolean => instance.GtidErrant !== '';
-const replication = { group: 'Replication', only: isReplica };
-const place = { group: 'Topology', only: isReplica };
-const below = { group: 'Topology', only: (instance: Instance) => (instance.Replicas ?? []).length > 0 };
-const server = { group: 'Server' };
-const inspect = { group: 'Inspect', effect: 'reads' } as const;
+const threads = { group: 'Start or stop replication', only: isReplica };
+const settings = { group: 'Change how it replicates', only: isReplica };
+const source = { group: 'Disconnect it from its source', only: isReplica };
+const place = { group: 'Rearrange the topology', only: isReplica };
+const below = { ...place, only: (instance: Instance) => (instance.Replicas ?? []).length > 0 };
+const writes = { group: 'Allow or stop writes' };
+const durability = { group: 'Change semi-sync' };
+const repair = { group: 'Repair it' };
+const upkeep = { group: 'Routine work' };
+const inspect = { group: 'Look without changing anything', effect: 'reads' } as const;
 
 export const catalog = {
   relocate: { label: 'Move' },
@@ -26,24 +31,19 @@ export const catalog = {
   drain: { label: 'Drain' },
   undrain: { label: 'Undrain' },
   rejoin: { label: 'Rejoin' },
-  rebuild: { label: 'Rebuild', group: 'Server', effect: 'irreversible' },
-  repair: { label: 'Repair', group: 'Server' },
-  'start-replica': { ...replication, label: 'Start replication' },
-  'stop-replica': { ...replication, label: 'Stop replication' },
-  'stop-replica-nice': { ...replication, label: 'Stop after applying the relay log' },
-  'restart-replica': { ...replication, label: 'Restart replication' },
-  'delay-replication': { ...replication, label: 'Set the replication delay', value: required('Delay in seconds') },
-  'skip-query': { ...replication, label: 'Skip the failed transaction', effect: 'irreversible' },
-  'enable-gtid': { ...replication, label: 'Replicate by GTID' },
-  'disable-gtid': { ...replication, label: 'Replicate by file and position' },
-  'change-master-credentials': { ...replication, label: 'Set the replication account' },
-  repoint: { ...replication, label: 'Set the same source again' },
-  rematch: { ...replication, label: 'Find the position by Pseudo-GTID' },
-  'detach-replica-master-host': { ...replication, label: 'Detach from the source' },
-  'reattach-replica-master-host': { ...replication, label: 'Reattach to the source' },
-  'reset-replica': { ...replication, label: 'Remove the replication settings', effect: 'irreversible' },
-  'enable-semi-sync-replica': { ...replication, label: 'Enable semi-sync as a replica' },
-  'disable-semi-sync-replica': { ...replication, label: 'Disable semi-sync as a replica' },
+  'start-replica': { ...threads, label: 'Start replication' },
+  'stop-replica': { ...threads, label: 'Stop replication' },
+  'stop-replica-nice': { ...threads, label: 'Stop after applying the relay log' },
+  'restart-replica': { ...threads, label: 'Restart replication' },
+  'set-read-only': { ...writes, label: 'Make read-only' },
+  'set-writeable': { ...writes, label: 'Make writable' },
+  rebuild: { ...repair, label: 'Rebuild', effect: 'irreversible' },
+  repair: { ...repair, label: 'Repair' },
+  'skip-query': { ...repair, only: isReplica, label: 'Skip the failed transaction', effect: 'irreversible' },
+  repoint: { ...repair, only: isReplica, label: 'Set the same source again' },
+  rematch: { ...repair, only: isReplica, label: 'Find the position by Pseudo-GTID' },
+  'gtid-errant-inject-empty': { ...repair, label: 'Fix errant GTIDs with empty transactions', only: isErrant, effect: 'irreversible' },
+  'gtid-errant-reset-master': { ...repair, label: 'Fix errant GTIDs by deleting the binary logs', only: isErrant, effect: 'irreversible' },
   'move-up': { ...place, label: 'Move one level up' },
   'take-siblings': { ...place, label: 'Move its siblings below it' },
   'take-master': { ...place, label: 'Swap with its intermediate master' },
@@ -51,16 +51,21 @@ export const catalog = {
   'make-co-master': { ...place, label: 'Make it a co-master' },
   'move-up-replicas': { ...below, label: 'Move its replicas one level up' },
   'regroup-replicas': { ...below, label: 'Regroup its replicas' },
-  'set-read-only': { ...server, label: 'Make read-only' },
-  'set-writeable': { ...server, label: 'Make writable' },
-  'enable-semi-sync-master': { ...server, label: 'Enable semi-sync as a master' },
-  'disable-semi-sync-master': { ...server, label: 'Disable semi-sync as a master' },
-  'flush-binary-logs': { ...server, label: 'Flush the binary logs', value: optional('Until this log (optional)') },
-  'purge-binary-logs': { ...server, label: 'Purge binary logs', value: required('Before this log, or “latest”'), effect: 'irreversible' },
-  'rehearse-rescue': { ...server, label: 'Rehearse a rescue' },
-  'kill-query': { ...server, label: 'Kill a query', value: required('Process ID') },
-  'gtid-errant-inject-empty': { ...server, label: 'Fix errant GTIDs with empty transactions', only: isErrant, effect: 'irreversible' },
-  'gtid-errant-reset-master': { ...server, label: 'Fix errant GTIDs by deleting the binary logs', only: isErrant, effect: 'irreversible' },
+  'enable-semi-sync-replica': { ...durability, only: isReplica, label: 'Enable semi-sync as a replica' },
+  'disable-semi-sync-replica': { ...durability, only: isReplica, label: 'Disable semi-sync as a replica' },
+  'enable-semi-sync-master': { ...durability, label: 'Enable semi-sync as a master' },
+  'disable-semi-sync-master': { ...durability, label: 'Disable semi-sync as a master' },
+  'delay-replication': { ...settings, label: 'Set the replication delay', value: required('Delay in seconds') },
+  'enable-gtid': { ...settings, label: 'Replicate by GTID' },
+  'disable-gtid': { ...settings, label: 'Replicate by file and position' },
+  'change-master-credentials': { ...settings, label: 'Set the replication account' },
+  'detach-replica-master-host': { ...source, label: 'Detach from the source' },
+  'reattach-replica-master-host': { ...source, label: 'Reattach to the source' },
+  'reset-replica': { ...source, label: 'Remove the replication settings', effect: 'irreversible' },
+  'flush-binary-logs': { ...upkeep, label: 'Flush the binary logs', value: optional('Until this log (optional)') },
+  'purge-binary-logs': { ...upkeep, label: 'Purge binary logs', value: required('Before this log, or “latest”'), effect: 'irreversible' },
+  'rehearse-rescue': { ...upkeep, label: 'Rehearse a rescue' },
+  'kill-query': { ...upkeep, label: 'Kill a query', value: required('Process ID') },
   'locate-gtid-errant': { ...inspect, label: 'Locate errant transactions', only: isErrant },
   'get-candidate-replica': { ...inspect, label: 'Show its best replica', only: below.only },
   'master-pos-wait': { ...inspect, label: 'Wait for a position', only: isReplica, value: optional('FILE:POSITION (optional)') },

@@ -7,6 +7,7 @@ import { Checkbox, Host, Message } from '../parts/page_parts.tsx';
 import { useSuccessor } from '../parts/recover_form.tsx';
 import { Symbol } from '../parts/symbol.tsx';
 import { Table } from '../parts/table.tsx';
+import { stepTitle } from '../steps.ts';
 import { count, nameOf, words } from '../text.ts';
 import { entryOf } from './catalog.ts';
 import { isSwitchover, useOperation, type OperationRequest, type Overrides, type Stage } from './use_operation.ts';
@@ -39,7 +40,7 @@ export function Steps({ steps, isRunning = false }: { steps: OperationStep[]; is
       {steps.map((step, at) => (
         <li key={at}>
           <Symbol level={step.Failed ? 'critical' : isRunning && at === steps.length - 1 ? 'notice' : 'ok'} />
-          <span>{step.Name !== 'apply' && <strong>{words(step.Name)}</strong>} {step.Key && <Host of={step.Key} />} {step.Message}</span>
+          <span>{step.Name !== 'apply' && <strong>{stepTitle(step.Name)}</strong>} {step.Key && <Host of={step.Key} />} {step.Message}</span>
         </li>
       ))}
     </ol>
@@ -100,7 +101,7 @@ function OverrideChoices({ refusal, chosen, onChange }: { refusal: string; chose
   return (
     <>
       {[...offered].map((name) => (
-        <Checkbox key={name} label={`Override this refusal (${name})`} isOn={allowed.includes(name)} onChange={(isOn) => onChange({ ...chosen, allow: toggle(name, isOn) })} />
+        <Checkbox key={name} label={`Override the check: ${words(name).toLowerCase()}`} isOn={allowed.includes(name)} onChange={(isOn) => onChange({ ...chosen, allow: toggle(name, isOn) })} />
       ))}
       {('acceptDataLoss' in chosen || refusal.includes('--accept-data-loss')) && (
         <Checkbox label="Accept data loss" isOn={chosen.acceptDataLoss ?? false} onChange={(acceptDataLoss) => onChange({ ...chosen, acceptDataLoss })} />

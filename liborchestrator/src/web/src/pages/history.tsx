@@ -1,10 +1,11 @@
-// A cluster at two moments of its past, side by side.
+// The changes of a cluster, and the cluster at two moments side by side.
 import { useState } from 'preact/hooks';
 import type { TopologyEvent } from '../api_types.ts';
 import { Empty, Heading, Loaded } from '../parts/page_parts.tsx';
+import { Table } from '../parts/table.tsx';
 import { useResource } from '../resource.ts';
 import { clusterAddress, clusterTitle, dayAndClock } from '../text.ts';
-import { differences, membersAt, momentsOf, openingMoment, treeInstanceOf, withoutDetours, type Members } from '../topology/history.ts';
+import { differences, latestChanges, membersAt, momentsOf, openingMoment, treeInstanceOf, withoutDetours, type Members } from '../topology/history.ts';
 import { TopologyTree } from '../topology/tree_view.tsx';
 
 interface SideProps {
@@ -41,6 +42,30 @@ function Side({ title, moments, moment, members, changed, onChoose }: SideProps)
   );
 }
 
+const mostEvents = 30;
+
+function Events({ events, onCompare }: { events: TopologyEvent[]; onCompare: (moments: { from: string; to: string }) => void }) {
+  const changes = latestChanges(events, mostEvents);
+  return (
+    <section class="panel">
+      <h2>Latest events</h2>
+      {changes.length === 0 ? (
+        <p class="quiet">Nothing has changed since the cluster was discovered.</p>
+      ) : (
+        <Table
+          rows={changes}
+          keyOf={({ to }) => to}
+          columns={{
+            Time: ({ to }) => <time dateTime={to}>{preciseTime(to)}</time>,
+            Event: ({ found }) => found.map(({ name, text }) => `${name} ${text}`).join('; '),
+            Topology: ({ from, to }) => <button type="button" class="secondary" onClick={() => onCompare({ from, to })}>Compare</button>,
+          }}
+        />
+      )}
+    </section>
+  );
+}
+
 function Comparison({ events }: { events: TopologyEvent[] }) {
   const [chosen, setChosen] = useState({ from: '', to: '' });
   const moments = momentsOf(events);
@@ -54,6 +79,7 @@ function Comparison({ events }: { events: TopologyEvent[] }) {
   const changed = new Set(found.map(({ name }) => name));
   return (
     <>
+      <Events events={events} onCompare={setChosen} />
       <div class="side-by-side">
         <Side title="From" moments={moments} moment={from} members={before} changed={changed} onChoose={(moment) => setChosen({ ...chosen, from: moment })} />
         <Side title="To" moments={moments} moment={to} members={after} changed={changed} onChoose={(moment) => setChosen({ from, to: moment === latest ? '' : moment })} />

@@ -20,8 +20,8 @@ export function HooksPreview({ failed }: { failed: 'master' | 'intermediate-mast
         return (
           <ul class="hooks" aria-label="Hooks that will run">
             {lists.map(({ list, programs }) => (
-              <li key={list}>
-                {moments[list] ?? 'Afterwards'}: <code>{programs.map((program) => program || '(a shell command)').join(', ')}</code> <span class="quiet">({list})</span>
+              <li key={list} title={list}>
+                {moments[list] ?? 'Afterwards'}: <code>{programs.map((program) => program || '(a shell command)').join(', ')}</code>
               </li>
             ))}
           </ul>

@@ -79,7 +79,7 @@ export function InstanceActions({ instance, all, annotation, onMove }: Props) {
           <Select name="tagName" label="Tag" options={tagNames} />
         </FoldedAction>
       )}
-      <FoldedAction title="Set the promotion rule" effect="The rule expires after an hour, unless CandidateInstanceExpireMinutes sets another time." path={`${base}/set-promotion-rule`} values={values} label="Set">
+      <FoldedAction title="Set the promotion rule" effect="The rule expires after the configured time, by default an hour." path={`${base}/set-promotion-rule`} values={values} label="Set">
         <Select name="promotionRule" label="Rule" options={['prefer', 'neutral', 'prefer_not', 'must_not']} />
       </FoldedAction>
       <FoldedAction title="Forget it" effect="It is no longer monitored. If it still replicates, it is discovered again." path={`${base}/forget`} values={values} label="Forget" confirm={name} />

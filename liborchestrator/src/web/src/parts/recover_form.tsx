@@ -14,7 +14,7 @@ export function useOverrides() {
   const fields = (
     <div class="overrides">
       <Checkbox label="Accept data loss" isOn={flags.acceptDataLoss} onChange={(acceptDataLoss) => setFlags({ ...flags, acceptDataLoss })} />
-      <Checkbox label="Override other vetoes (force)" isOn={flags.force} onChange={(force) => setFlags({ ...flags, force })} />
+      <Checkbox label="Override all other checks" isOn={flags.force} onChange={(force) => setFlags({ ...flags, force })} />
     </div>
   );
   return { flags, fields };

@@ -1,6 +1,7 @@
 // The steps of a recovery, each with a bar that says when it was done.
 import type { Step } from '../api_types.ts';
-import { duration, words } from '../text.ts';
+import { stepTitle } from '../steps.ts';
+import { duration } from '../text.ts';
 import { momentOf, timeline, type Row } from '../timeline.ts';
 import type { Level } from '../topology/instance_state.ts';
 import { Symbol } from './symbol.tsx';
@@ -20,7 +21,7 @@ function Bar({ row, total }: { row: Row; total: number }) {
 function Description({ row: { name, text, state, begins, ends, times } }: { row: Row }) {
   return (
     <span class="step">
-      <strong>{words(name)}</strong> {text} {times && <span class="quiet">({times} times)</span>}
+      <strong>{stepTitle(name)}</strong> {text} {times && <span class="quiet">({times} times)</span>}
       {/* It changes every second, which a screen reader must not announce. */}
       {state === 'running' && ends !== undefined && <em aria-live="off">running for {duration(ends - begins)}</em>}
     </span>

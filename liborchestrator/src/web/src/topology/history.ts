@@ -82,3 +82,17 @@ export function differences(before: Members, after: Members): Difference[] {
   const names = [...new Set([...before.keys(), ...after.keys()])].sort(byName);
   return names.map((name) => ({ name, text: changesOf(before.get(name), after).join(', ') })).filter(({ text }) => text !== '');
 }
+
+export interface Change {
+  from: string;
+  to: string;
+  found: Difference[];
+}
+
+// The latest changes, the newest first. A moment at which only a detail changed has no entry.
+export function latestChanges(events: TopologyEvent[], most: number): Change[] {
+  const moments = momentsOf(events).slice(-most - 1);
+  const members = moments.map((moment) => membersAt(events, moment));
+  const changes = moments.slice(1).map((to, at) => ({ from: moments[at] ?? to, to, found: differences(members[at] ?? new Map(), members[at + 1] ?? new Map()) }));
+  return changes.filter(({ found }) => found.length > 0).reverse();
+}

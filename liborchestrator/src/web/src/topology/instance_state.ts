@@ -44,6 +44,7 @@ const fenceStates = {
 const memberStates: Partial<Record<MemberStatus['State'], State>> = {
   unknown: { level: 'warning', text: 'not checked' },
   rebuilding: { level: 'notice', text: 'rebuilding' },
+  joining: { level: 'notice', text: 'joining' },
   incomplete: { level: 'warning', text: 'incomplete data' },
   drained: { level: 'muted', text: 'drained' },
   diverged: { level: 'warning', text: 'diverged' },

@@ -77,12 +77,12 @@ test('during the drain the choice is known, and nobody is promoted', async () =>
     await page.getByText('Now: Apply').waitFor();
     const shown = (await steps(page).allTextContents()).join('\n');
     expect(shown).toMatch(/passed before.*1 of 1 receivers are stopped.*takes the master's place/s);
-    expect(shown).not.toMatch(/Promote|2 of 2/);
+    expect(shown).not.toMatch(/Make the successor writable|2 of 2/);
   });
 }, 60_000);
 
 test('the timeline goes on with the next leader, until the certificate and the last hook', async () => {
-  const claim = steps(followerPage).filter({ hasText: 'Claim' });
+  const claim = steps(followerPage).filter({ hasText: /Begin.*epoch/s });
   const [epoch = ''] = /epoch \d+/.exec(await claim.innerText()) ?? [];
   await leaderPage.close();
   await leader.stop('SIGKILL');
@@ -96,7 +96,7 @@ test('the timeline goes on with the next leader, until the certificate and the l
   openGate('after');
   await steps(followerPage).getByText('passed after').waitFor();
   await running(followerPage).waitFor({ state: 'detached' });
-  expect((await steps(followerPage).allTextContents()).join('\n')).toMatch(/passed before.*Claim.*Freeze.*Choose.*Apply.*Promote.*Publish.*passed after/s);
+  expect((await steps(followerPage).allTextContents()).join('\n')).toMatch(/passed before.*Begin.*Stop the receivers.*Choose the successor.*Apply the relay log.*Make the successor writable.*Send clients.*passed after/s);
   expect(execute(sandbox, 'SELECT id FROM held.t', replica)).toBe('1');
 }, 120_000);
 

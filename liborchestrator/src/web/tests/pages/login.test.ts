@@ -47,7 +47,7 @@ test('with a token one logs in, forces a failover, lets the old master rejoin, p
   await page.getByRole('treeitem').nth(2).waitFor();
   await page.getByRole('button', { name: 'More' }).click();
   const form = await unfold(page, 'Force a failover');
-  expect(await form.getByRole('list').innerText()).toBe('Before anything is changed: /bin/true (PreFailoverProcesses)');
+  expect(await form.getByRole('list').innerText()).toBe('Before anything is changed: /bin/true');
   await form.getByLabel('to confirm').fill(master);
   await form.getByRole('button', { name: 'Fail over' }).click();
   await page.getByRole('row', { name: /recovered/ }).waitFor();

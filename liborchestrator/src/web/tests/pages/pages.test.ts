@@ -202,8 +202,10 @@ test('a dead master is seen, and its recovery until the certificate', async () =
 test('the history shows the cluster before and after, and its sliders go back in time', async () => {
   const page = await open(`/web/cluster/alias/${encodeURIComponent(alias)}`);
   await page.getByRole('link', { name: 'History' }).click();
-  await page.getByText(`${master.host}:${master.port} was replaced as the master by`).waitFor();
-  await page.getByText(/no longer replicates from .*, became writable/).waitFor();
+  await page.getByRole('cell', { name: `${master.host}:${master.port} became unreachable` }).waitFor();
+  const replacement = page.getByRole('listitem').getByText(`${master.host}:${master.port} was replaced as the master by`);
+  await replacement.waitFor();
+  await page.getByRole('listitem').getByText(/no longer replicates from .*, became writable/).waitFor();
   const oldMasterIn = (side: string) => page.getByRole('tree', { name: side }).getByRole('treeitem', { name: `:${master.port}` });
   await oldMasterIn('From').waitFor();
   expect(await oldMasterIn('To').count()).toBe(0);
@@ -212,7 +214,7 @@ test('the history shows the cluster before and after, and its sliders go back in
   await page.getByRole('slider', { name: 'From' }).press('Home');
   await page.getByText('Nothing between these two moments.').waitFor();
   await page.getByRole('slider', { name: 'From' }).press('End');
-  await page.getByText(`${master.host}:${master.port} was replaced as the master by`).waitFor();
+  await replacement.waitFor();
   await page.close();
 }, 60_000);
 
@@ -222,7 +224,7 @@ test('every answer is what openapi.json says', async () => {
   const [recovery] = await orchestrator.ask<Recovery[]>('audit-recovery');
   for (const [path, { get }] of Object.entries(document.paths)) {
     if (!get || path === '/events') continue;
-    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '').replace('/what-if', '/what-if?kill-dc=east')}`);
+    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '').replace('{host}/{port}/copy-check', `${replica.host}/${replica.port}/copy-check?server=${master.host}:${master.port}`).replace('/what-if', '/what-if?kill-dc=east')}`);
     const schema = `api#/paths/${encodeURIComponent(path.replaceAll('/', '~1'))}/get/responses/200/content/application~1json/schema`;
     expect.soft(ajv.validate({ $ref: schema }, answer) || ajv.errorsText(), path).toBe(true);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TopologyEvent } from '../../src/api_types.ts';
-import { differences, membersAt, momentsOf, openingMoment, withoutDetours } from '../../src/topology/history.ts';
+import { differences, latestChanges, membersAt, momentsOf, openingMoment, withoutDetours } from '../../src/topology/history.ts';
 import { keyOf } from './samples.ts';
 
 const time = (seconds: number): string => new Date(seconds * 1000).toISOString();
@@ -45,6 +45,12 @@ test('differences name only what has changed', () => {
   expect(between(0, 1)).toEqual(['b:3306 joined the replication tree', 'c:3306 joined the replication tree']);
   expect(between(1, 100)).toEqual(['a:3306 became unreachable', 'c:3306 stopped replicating']);
   expect(between(1, 102)).toEqual(['a:3306 was replaced as the master by b:3306', 'b:3306 no longer replicates from a:3306, became writable', 'c:3306 moved below b:3306']);
+});
+
+test('the list of events has the latest changes, the newest first', () => {
+  const changes = latestChanges(failover, 2);
+  expect(changes.map(({ from, to }) => [from, to])).toEqual([[time(101), time(102)], [time(100), time(101)]]);
+  expect(changes[0]?.found).toEqual([{ name: 'c:3306', text: 'moved below b:3306, replicates again' }]);
 });
 
 test('only a master with a successor was replaced', () => {
