@@ -62,6 +62,20 @@ TEST_CASE("keys are printed as host:port, one a line, in the server's order", "[
   CHECK(printed("which-cluster-master", std::string(master)) == "db1:3306\n");
 }
 
+TEST_CASE("a change prints a sentence at a terminal, and the bare name in a pipe", "[client]") {
+  const auto answer = envelope(R"({"Hostname":"db2","Port":3306})", "Downtime ended: db2:3306");
+  CHECK(printed("end-downtime", answer) == "db2:3306\n");
+  Options at_terminal{.instance = "db2"};
+  at_terminal.is_terminal = true;
+  CHECK(printed("end-downtime", answer, at_terminal) == "Downtime ended: db2:3306\n");
+  CHECK(printed("which-master", std::string(replica), at_terminal) == "db1:3306\n");
+}
+
+TEST_CASE("a command in an error keeps its quotes", "[client]") {
+  CHECK_THAT(printed("end-downtime", R"({"Code":"ERROR","Message":"run orchestrator-client resume 'a  b'"})"),
+             Catch::Contains("orchestrator-client resume 'a  b'"));
+}
+
 TEST_CASE("the master of a server is printed, :0 for none", "[client]") {
   CHECK(printed("which-master", std::string(replica)) == "db1:3306\n");
   CHECK(printed("which-master", std::string(master)) == ":0\n");

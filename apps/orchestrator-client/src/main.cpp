@@ -28,6 +28,7 @@ namespace {
 using namespace orchestrator::client;
 
 constexpr const char* default_profile = "/etc/profile.d/orchestrator-client.sh";
+constexpr std::size_t largest_profile = std::size_t{1} << 20U;
 constexpr std::array variable_names{
     "ORCHESTRATOR_API",     "ORCHESTRATOR_INSTANCE",         "ORCHESTRATOR_AUTH_USER", "ORCHESTRATOR_AUTH_PASSWORD",
     "ORCHESTRATOR_CA_FILE", "ORCHESTRATOR_AUTH_USER_HEADER", "ORCHESTRATOR_TIMEOUT",   "ORCHESTRATOR_INSECURE",
@@ -47,7 +48,13 @@ Variables read_variables() {
   const std::string path = chosen != nullptr ? chosen : default_profile;
   std::ifstream file(path, std::ios::binary);
   if (!file) return variables;
-  Profile profile = parse_profile(std::string(std::istreambuf_iterator<char>(file), {}), values_of_this_machine());
+  std::string text(largest_profile + 1, '\0');
+  text.resize(static_cast<std::size_t>(file.read(text.data(), std::ssize(text)).gcount()));
+  if (text.size() > largest_profile) {
+    complain(path + " is larger than " + std::to_string(largest_profile) + " bytes; ignored");
+    return variables;
+  }
+  Profile profile = parse_profile(text, values_of_this_machine());
   for (const auto& [name, place] : profile.not_taken) {
     if (!variables.contains(name)) complain(path + ", " + place + ": " + name + " needs a shell to be read; ignored");
   }

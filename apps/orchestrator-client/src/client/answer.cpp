@@ -299,6 +299,19 @@ std::string lines_of(const Command& command, const Options& options, const json:
   return {};
 }
 
+// Scripts read the bare name or value that the Go release prints. A person gets the server's message instead.
+std::string sentence_of(const Command& command, const Options& options, const json::value& value) {
+  using enum Output;
+  const auto lines = lines_of(command, options, value);
+  const auto name = std::string(trimmed(lines));
+  const bool is_secret = command.name == "access-token" || command.name == "create-api-token";
+  if (!options.is_terminal || options.dry_run || command.effect == Effect::reads || is_secret) return lines;
+  if (command.output == promoted_key || command.output == successor_key) return name + " has been promoted\n";
+  constexpr std::array bare{details_key, asked_key, details_line, nothing};
+  const auto said = escaped(raw_text_of(member_or_null(value, "Message")));
+  return std::ranges::count(bare, command.output) == 0 ? lines : with_name(said, name);
+}
+
 bool is_blank(char character) {
   return character == ' ' || (character >= '\t' && character <= '\r');
 }
@@ -323,14 +336,23 @@ std::size_t start_of_statement(std::string_view message) {
   return start;
 }
 
+// Where the first shell command begins; npos when there is none.
+std::size_t start_of_command(std::string_view message) {
+  constexpr std::array programs{"orchestrator-client ", "mariadb-binlog -", "mysqlbinlog -"};
+  std::size_t start = std::string_view::npos;
+  for (const char* program : programs) start = std::min(start, message.find(program));
+  return start;
+}
+
 // The message as shells have always seen it: blanks and line ends squeezed, and no single quotes but those around a
-// value that needs them. From the first SQL statement on all quotes stay, so that it can be pasted.
+// value that needs them. From the first SQL statement or shell command on all quotes stay, so that it can be pasted.
 std::string one_line(std::string_view message) {
   std::string line;
   bool pending_blank = false;
-  const std::size_t statement = start_of_statement(message);
+  const std::size_t command = start_of_command(message);
+  const std::size_t statement = std::min(start_of_statement(message), command);
   for (std::size_t at = 0; at < message.size(); ++at) {
-    if (is_blank(message[at])) {
+    if (is_blank(message[at]) && (at < command || message[at] != ' ')) {
       pending_blank = !line.empty();
       continue;
     }
@@ -470,7 +492,7 @@ Result<std::string> render(const Command& command, const Options& options, const
       return failure;
     }
     if (!is_success) return Failure{status_text(answer, options)};
-    return lines_of(command, options, value);
+    return sentence_of(command, options, value);
   } catch (const Stop& stop) {
     return stop.failure;
   }

@@ -32,7 +32,8 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
   const auto destination =
       row.destination == operations::Given::none ? std::nullopt : server_if_given(options.destination);
   std::optional<Progress> progress;
-  if (options.progress && in.warn && !options.dry_run) progress.emplace(options, in.api.leader(), in.warn);
+  const bool shows_steps = options.progress || (row.kind == operations::Kind::rebuild && !options.json);
+  if (shows_steps && in.warn && !options.dry_run) progress.emplace(options, in.api.leader(), in.warn);
   if (row.kind == operations::Kind::takeover) {
     auto wanted = with_options(SwitchoverOptions(), options, progress);
     wanted.candidate = destination;

@@ -114,7 +114,18 @@ std::string report_lines(const Command& command, const Options& options, const R
   // Scripts read the master from the dry run of a rejoin, too.
   if (options.dry_run && row.changes_servers() && row.name != "rejoin") return dry_run_lines(report);
   const auto lines = legacy_lines(row, options, report);
-  return command.name == "switchover" ? std::string(trimmed(lines)) + " is now the master\n" : lines;
+  if (command.name == "switchover" || (options.is_terminal && row.kind == Kind::takeover)) {
+    return key_or_zero(report.successor) + " is now the master\n";
+  }
+  if (!options.is_terminal || !row.changes_servers() || options.dry_run || row.answer == Answer::lines) return lines;
+  const auto sentence = with_name(escaped(report.message), report.instance ? key_text(*report.instance) : "");
+  const bool has_list = row.answer == Answer::instances || row.answer == Answer::destination_key;
+  return sentence + (has_list ? lines : "");
+}
+
+std::string with_name(const std::string& message, const std::string& name) {
+  const bool has_name = message.find(name) != std::string::npos;
+  return (has_name ? message : message.empty() ? name : message + ": " + name) + "\n";
 }
 
 std::string failed_report_lines(const OperationRow& row, const Options& options, const Report& report) {
@@ -134,6 +145,10 @@ std::vector<std::string> report_notes(const OperationRow& row, const Options& op
   std::vector<std::string> notes;
   if (options.dry_run && row.name == "rejoin" && report.end == End::done) {
     notes.emplace_back(trimmed(dry_run_lines(report)));
+  }
+  // In a pipe the result is the master's name, which does not say what has happened.
+  if (row.kind == Kind::rebuild && report.end == End::done && !options.dry_run && !options.is_terminal) {
+    notes.push_back(escaped(report.message));
   }
   for (const auto& warning : report.warnings) notes.push_back("warning: " + escaped(warning));
   for (const auto& error : report.errors) notes.push_back("error: " + escaped(error));
@@ -157,6 +172,9 @@ std::string effect_lines(const std::vector<topology::operations::Statement>& sta
 }
 
 std::string step_line(const topology::recovery::StepReport& step) {
+  if (step.step == topology::recovery::Step::apply && !step.instance.hostname.empty() && !step.message.empty()) {
+    return key_text(step.instance) + ": " + escaped(step.message);
+  }
   return std::string(to_string(step.step)) + (step.instance.hostname.empty() ? "" : " " + key_text(step.instance)) +
          (step.message.empty() ? "" : ": " + escaped(step.message));
 }

@@ -30,4 +30,7 @@ std::string step_line(const topology::recovery::StepReport& step);
 // What the command prints, for help texts.
 std::string_view describe_report(const topology::operations::OperationRow& row);
 
+// A line with the message, followed by the name unless the message has it.
+std::string with_name(const std::string& message, const std::string& name);
+
 }  // namespace orchestrator::client

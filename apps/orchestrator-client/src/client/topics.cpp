@@ -34,7 +34,8 @@ constexpr std::string_view about_scripts =
 operation changed servers and partly failed. `status` exits with 0 (OK), 1 (warning), 2 (critical) or 3 (unknown).
 
 Results go to standard output, with control characters escaped. Errors, warnings and progress go to standard error.
-The details of an error go to standard output as JSON, unless that is a terminal.
+The details of an error go to standard output as JSON, unless that is a terminal. At a terminal, a change prints
+a sentence; in a pipe, it prints the server's name, as the Go program's client does.
 
 `--json` prints the API's answer; a command that filters it, such as `find`, prints a list of lines. `topology` adds
 `Servers`, with the source, state and lag of each. An error is `{"Code":"ERROR","Message":"..."}`.
