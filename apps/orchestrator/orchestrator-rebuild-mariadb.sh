@@ -11,8 +11,8 @@
 #   orchestrator ALL=(root) NOPASSWD: /usr/local/sbin/orchestrator-rebuild-mariadb host *
 # On a host that also runs a node, that user is the service's, which cannot log in. Then use another account on all
 # hosts, with REBUILD_SSH='ssh -l ACCOUNT'.
-# root must be able to run mariadb there without typing a password, as on Debian. To test it all, run
-#   orchestrator-client rebuild REPLICA --method copy --dry-run
+# root must be able to run mariadb there without typing a password, as on Debian. `orchestrator setup --apply` prints
+# the commands for all this, and `orchestrator doctor` tests it on a node.
 #
 # Settings on orchestrator's host, from the environment or /etc/default/orchestrator-rebuild:
 #   REBUILD_SSH      default: ssh

@@ -94,6 +94,7 @@ protect_cluster() {
   for host in db2 db3; do on $host 'systemctl restart mariadb'; done
   follow db1 group.md 'Set up' 1 "$site"
   ! grep 'option file of db[23]' "$work/output" || fail 'setup asks again for the lines that the replicas have started with'
+  cp "$work/output" "$work/setup_output"
   for host in db2 db3; do copy db1 $host $host; done
   for host in "${NODES[@]}"; do follow "$host" group.md 'Set up' 2 "1i cd $host"; done
   copy db1 app client.env ca.pem
@@ -118,21 +119,25 @@ route_clients() {
   await client kv-status
 }
 
-# prepare_copies HOST…: the steps of "Prepare" in rebuild.md, for these database hosts and all nodes.
+# printed_commands HEADING: those that the last command has printed below the line that begins with it.
+printed_commands() {
+  awk -v heading="$1" '!/^  / { selected = index($0, heading) == 1; next } selected' "$work/output" | grep . ||
+    fail "no commands for \"$1\" in: $(<"$work/output")"
+}
+
+# prepare_copies HOST…: runs the commands that the last command has printed, for these database hosts and all nodes.
 prepare_copies() {
-  local host node
-  for node in "${NODES[@]}"; do
-    follow "$node" hooks.md 'Log in to other hosts' 1 "s/db1 db2 db3/$*/"
-    on "$node" "echo \"REBUILD_SSH='ssh -l rebuild'\" >/etc/default/orchestrator-rebuild"
-    on "$node" 'cat ~orchestrator/.ssh/id_ed25519.pub' >>"$work/node_keys"
-  done
+  local host on_nodes on_hosts
+  on_nodes=$(printed_commands 'On each node')
+  on_hosts=$(printed_commands 'On each database host')
+  for host in "${NODES[@]}"; do on "$host" "$on_nodes" </dev/null; done >"$work/nodes.pub"
   for host; do
-    on db1 "scp -qp /usr/bin/orchestrator-rebuild-mariadb $host:/usr/local/sbin"
-    on "$host" 'useradd --create-home --shell /bin/bash rebuild'
-    on "$host" 'runuser -u rebuild -- sh -c "mkdir ~/.ssh && cat >~/.ssh/authorized_keys"' <"$work/node_keys"
-    example rebuild.md MariaDB text >"$(disk_of "$host")/etc/sudoers.d/orchestrator"
+    cp "$work/nodes.pub" "$(disk_of db1)/usr/bin/orchestrator-rebuild-mariadb" "$(disk_of "$host")/root"
+    on "$host" "$on_hosts" >/dev/null </dev/null
   done
 }
+
+can_copy() { [[ $(on "$1" 'orchestrator doctor' </dev/null) == *'this node could copy the master'* ]]; }
 
 # with_drain HOST COMMAND…: runs the command while the server is drained.
 with_drain() {
@@ -141,14 +146,16 @@ with_drain() {
   follow app routine.md 'Restart or patch a server' 2 "s/db3/$1/"
 }
 
-# A stock server needs a restart first, so the first attempt only prints the option lines.
+# The first attempt only prints the option lines for a stock server, and the second one the commands for SSH.
 add_db4() {
-  local login='s/--apply/& --login-file dba.cnf/'
+  local login='s/--apply/& --login-file dba.cnf/' command
+  command=$(block how-to/rebuild.md 'Add a replica' 1 sh | sed "$login")
   sql db4 "$administrator"
-  ! on db1 "$(block how-to/rebuild.md 'Add a replica' 1 sh | sed "$login")" >"$work/output" 2>&1 </dev/null ||
-    fail 'add-replica has accepted a server without a binary log'
+  ! on db1 "$command" >"$work/output" 2>&1 </dev/null || fail 'add-replica has accepted a server without a binary log'
   add_option_lines db4
   on db4 'systemctl restart mariadb'
+  ! on db1 "$command" >"$work/output" 2>&1 </dev/null || fail 'add-replica has accepted a host without SSH access'
+  prepare_copies db4
   follow db1 rebuild.md 'Add a replica' 1 "$login; s/db1:/$(master):/g"
 }
 
@@ -160,4 +167,12 @@ follow_readme() {
   await can_fail_over
   with_drain db1 on db1 'systemctl restart mariadb'
   route_clients
+}
+
+# What setup has printed about SSH.
+follow_setup_for_copies() {
+  local node
+  cp "$work/setup_output" "$work/output"
+  prepare_copies "${NODES[@]}"
+  for node in "${NODES[@]}"; do await can_copy "$node"; done
 }

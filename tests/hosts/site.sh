@@ -155,6 +155,26 @@ power_off_master_and_leader() {
   lose_host "$(master)"
 }
 
+has_waiting_commit() { [[ $(sql "$1" "SHOW STATUS LIKE 'Rpl_semi_sync_master_wait_sessions'") != *$'\t'0 ]]; }
+
+# With MariaDB's default binlog_format, this INSERT would be logged as a statement, which no rewind can undo.
+cut_off_master_and_rewind() {
+  local old id
+  old=$(master) id=$(</proc/sys/kernel/random/uuid)
+  move_leader_to "$(a_replica)"
+  begin
+  ip link set "to-$old" nomaster
+  sql "$old" "INSERT shop.orders VALUES ('$id')" 2>/dev/null &
+  await has_waiting_commit "$old"
+  await_writes
+  ip link set "to-$old" master lan
+  ! wait $! || fail "$old has acknowledged a commit without a replica"
+  await needs_rebuild "$old"
+  await client rebuild "$old" --method rewind
+  [[ -z $(sql "$old" "SELECT id FROM shop.orders WHERE id = '$id'") ]] || fail "$old has kept its extra row"
+  commands="rebuild $old"
+}
+
 patch_master_without_drain() {
   begin
   on "$(master)" "$REINSTALL"
@@ -180,7 +200,7 @@ add_replica() {
 
 SCENARIOS=(restart_replica restart_master restart_leader restart_haproxy reboot_replica reboot_master_and_leader
   power_off_replica_and_leader power_off_master_with_successor_on_leader power_off_master_and_leader
-  patch_master_without_drain patch_all_with_drain add_replica)
+  cut_off_master_and_rewind patch_master_without_drain patch_all_with_drain add_replica)
 
 run_scenario() {
   local began commands=none
@@ -207,9 +227,9 @@ report() {
 trap report EXIT
 create_site
 follow_readme
+follow_setup_for_copies
 create_server db4
 boot db4
-prepare_copies "${servers[@]}" db4
 on app bash <"$source_dir/tests/hosts/writer.sh" >"$acknowledged" 2>>"$work/app/console" &
 await is_healthy
 

@@ -3,6 +3,7 @@ add_library(orchestrator_doctor STATIC
   backend.cpp
   certificates.cpp
   clusters.cpp
+  copies.cpp
   disks.cpp
   finding.cpp
   group.cpp

@@ -37,5 +37,6 @@ void examine_peers(const Configuration& configuration, Findings& findings, const
 [[nodiscard]] Membership examine_group(const Configuration& configuration, Findings& findings);
 void examine_stores(const Configuration& configuration, Findings& findings);
 void examine_clusters(const Configuration& configuration, Findings& findings);
+void examine_copies(const Configuration& configuration, Findings& findings);
 
 }  // namespace orchestrator::doctor

@@ -74,6 +74,7 @@ Findings examine(const Configuration& configuration, const std::string& version)
   examine_peers(configuration, findings, membership);
   examine_stores(configuration, findings);
   examine_clusters(configuration, findings);
+  examine_copies(configuration, findings);
   return findings;
 }
 

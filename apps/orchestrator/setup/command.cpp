@@ -6,16 +6,18 @@
 
 #include <algorithm>
 #include <boost/program_options.hpp>
-#include <fstream>
 #include <iostream>
 #include <sstream>
 
 #include "configuration/address.hpp"
 #include "configuration/credentials.hpp"
 #include "configuration/loader.hpp"
+#include "configuration/secret_files.hpp"
 #include "configuration/service_settings.hpp"
+#include "configuration/text_file.hpp"
 #include "setup/failure.hpp"
 #include "shared/text.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::setup {
 namespace {
@@ -40,6 +42,7 @@ struct Texts {
   std::string install_directory;
   std::string data_directory;
   int write_alone_seconds = 0;
+  std::string login_source;  // where the password has come from, for people
 };
 
 po::typed_value<std::string>* text(std::string& target, const char* name, const char* usual = "") {
@@ -199,12 +202,11 @@ std::string variable(std::string_view name) {
 }
 
 Result<Credentials> read_login_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::ostringstream text;
-  if (!file || !(text << file.rdbuf())) {
-    return failure("cannot read --login-file {}", path);
+  const auto file = read_text_file(path, {.bytes = largest_credentials_file});
+  if (file.status != ReadStatus::ok) {
+    return failure("the login file {}: {}", path, file.error);
   }
-  auto written = parse_credentials(text.str(), path);
+  auto written = parse_credentials(file.text, path);
   if (has_error(written.diagnostics)) {
     return failure("{}", without_blanks_around(to_lines(written.diagnostics)));
   }
@@ -212,24 +214,58 @@ Result<Credentials> read_login_file(const std::string& path) {
   return written;
 }
 
-// A password on standard input counts more than ~/.my.cnf.
-Result<topology::mysql::Credentials> read_login(const Texts& texts) {
-  auto written = texts.login_file.empty() ? Credentials() : read_login_file(texts.login_file);
-  if (!written) {
+// A password on standard input counts more than ~/.my.cnf. At a terminal, the user can type what that file fails to
+// give.
+Result<topology::mysql::Credentials> read_login(Texts& texts) {
+  const bool is_terminal = ::isatty(STDIN_FILENO) == 1;
+  auto path = texts.login_file;
+  if (std::error_code ignored; path.empty() && (is_terminal || std::cin.peek() == EOF) &&
+                               std::filesystem::exists(variable("HOME") + "/.my.cnf", ignored)) {
+    path = variable("HOME") + "/.my.cnf";
+  }
+  const bool is_named = !texts.login_file.empty();
+  auto written = path.empty() ? Credentials() : read_login_file(path);
+  if (!written && (is_named || !is_terminal)) {
     return written.error();
   }
-  if (texts.login_file.empty() && (::isatty(STDIN_FILENO) == 1 || std::cin.peek() == EOF)) {
-    const auto own = read_login_file(variable("HOME") + "/.my.cnf");
-    if (own && (texts.user.empty() || texts.user == own->user.value_or("root"))) {
-      written = own;
-    }
+  if (is_named && !written->user && !written->password) {
+    return failure("the login file {} has neither user nor password in a section [client]", path);
+  }
+  if (!written) {
+    std::cerr << written.error().context << '\n';
+  }
+  if (!written || (!is_named && !texts.user.empty() && texts.user != written->user.value_or("root"))) {
+    written = Credentials();
   }
   const auto user = texts.user.empty() ? written->user.value_or("root") : texts.user;
+  texts.login_source = written->password ? path : "";
   return topology::mysql::Credentials{user, written->password ? written->password->reveal() : ask_for_password(user)};
 }
 
+// Names and aliases come from servers and from other operators.
+std::string for_terminal(std::string_view text) {
+  std::string shown;
+  for (const auto line : split(text, '\n')) {
+    shown += topology::log_text(line) + '\n';
+  }
+  shown.resize(shown.size() - (text.empty() || text.ends_with('\n') ? 0 : 1));
+  return shown;
+}
+
+topology::Error with_login_source(topology::Error error, const Texts& texts) {
+  constexpr std::array<unsigned, 2> refused_logins{1045, 1698};
+  if (std::ranges::count(refused_logins, error.number) > 0) {
+    error.context.insert(std::min(error.context.find('\n'), error.context.size()),
+                         texts.login_source.empty()
+                             ? ". Give the login with --user, or in a file with --login-file"
+                             : ". The login is that of " + texts.login_source + "; --login-file names another file");
+  }
+  error.context = for_terminal(error.context);
+  return error;
+}
+
 // How the servers and the orchestrator are reached.
-Result<void> read_access(const Texts& texts, Options& options) {
+Result<void> read_access(Texts& texts, Options& options) {
   const auto listed = read_lists(texts, options);
   const auto login = listed ? read_login(texts) : listed.error();
   if (!login) {
@@ -245,16 +281,18 @@ Result<void> read_access(const Texts& texts, Options& options) {
   return {};
 }
 
-Result<void> show_or_apply(const Result<Plan>& planned, const Texts& texts, const Print& print) {
+Result<void> show_or_apply(const Result<Plan>& planned, const Texts& texts, const Print& output) {
   if (!planned) {
-    return planned.error();
+    return with_login_source(planned.error(), texts);
   }
+  const Print print = [&output](const std::string& lines) { output(for_terminal(lines)); };
   print(planned->description);
   print(planned->steps.empty() ? "\nNothing is left to change.\n"
         : texts.applies        ? "\nSteps:\n"
                                : "\nSteps of --apply:\n");
   if (texts.applies) {
-    return setup::apply(*planned, print);
+    const auto done = setup::apply(*planned, print);
+    return done ? done : with_login_source(done.error(), texts);
   }
   for (const auto& step : planned->steps) {
     print("  " + step + "\n");
@@ -283,7 +321,7 @@ Result<void> run(const std::vector<std::string>& arguments, const Print& print) 
   }
   const auto leaving = done ? plan_leaving(options) : done.error();
   if (!leaving) {
-    return leaving.error();
+    return with_login_source(leaving.error(), texts);
   }
   print(leaving->description + "\nNothing was changed.\n");
   return {};
@@ -294,9 +332,12 @@ Result<void> add_replica(const std::vector<std::string>& arguments, const Print&
   Options options;
   std::string position;
   bool is_dry_run = false;
+  bool accepts_differences = false;
   auto flags = shared_flags(options, texts);
   flags.add_options()("position", text(position, "GTIDS"),
                       "where the data of a restored backup ends; MySQL 8 usually knows that");
+  flags.add_options()("accept-differences", po::bool_switch(&accepts_differences),
+                      "add a restored backup although it lacks tables or accounts of the master");
   flags.add_options()("dry-run", po::bool_switch(&is_dry_run), "only print the plan, as without --apply");
   auto done = parse_flags("add-replica", flags, arguments, texts);
   if (!texts.help.empty()) {
@@ -314,7 +355,9 @@ Result<void> add_replica(const std::vector<std::string>& arguments, const Print&
   }
   texts.applies = texts.applies && !is_dry_run;
   done = done ? read_access(texts, options) : done;
-  return done ? show_or_apply(plan_replica(options, {*server, texts.words.back(), position}), texts, print) : done;
+  return done ? show_or_apply(plan_replica(options, {*server, texts.words.back(), position, accepts_differences}),
+                              texts, print)
+              : done;
 }
 
 }  // namespace orchestrator::setup

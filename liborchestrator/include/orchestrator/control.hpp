@@ -150,6 +150,7 @@ class Control {
   Pending<GroupSummary> group();
   // GroupSummary::problems; also of a node without RaftEnabled.
   Pending<std::vector<GroupSummary::Problem>> node_problems();
+  Pending<SettingChecksums> setting_checksums();
   // Members are named by their Raft address. A node joins by itself; add_member() fails unless it has done so.
   Pending<void> add_member(std::string_view address);
   Pending<void> remove_member(std::string_view address);
@@ -166,6 +167,7 @@ class Control {
   Pending<void> retire_key(std::string_view key);
   Pending<void> retire_store(std::string_view store);
 
+  Pending<Caller> caller();
   Pending<std::vector<TokenSummary>> tokens();
   // Errors: refused, if the name is in use.
   Pending<CreatedToken> create_token(TokenRequest token);
@@ -174,6 +176,12 @@ class Control {
 
   // Returns when this server has been probed; the rest of its cluster follows. Errors: failed.
   Pending<void> discover(Key instance);
+  // Discovers a server that has no source, and lists it as a joining member until it replicates. No server is changed:
+  // a rebuild or an attach_replica comes next. Errors: not_found, failed; refused if it belongs to another cluster.
+  Pending<void> begin_joining(std::string_view cluster, Key server);
+  // Has the node check that it could copy the donor to the server, which need not be known. Needs the role operator.
+  // Errors of these two: also not_found from a node of release 0.6.
+  Pending<CopyCheck> check_copy(Key donor, Key server);
 
   // Errors of all that follow: not_found.
   Pending<void> forget(Key instance);

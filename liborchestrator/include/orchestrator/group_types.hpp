@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -108,6 +109,23 @@ struct TokenSummary {
   std::string created_by{};
   std::chrono::sys_seconds expires_at{};
   std::chrono::sys_seconds created_at{};
+};
+
+// Who the leader takes the caller for.
+struct Caller {
+  std::string user{};
+  bool may_change = false;
+};
+
+// The outcome of a node's RebuildCheckProcesses.
+struct CopyCheck {
+  bool has_run = false;   // false without such commands, or if MySQL's CLONE makes the copy
+  std::string failure{};  // "" if the check has passed or has not run
+};
+
+// A checksum of each setting that all nodes must share, by key. Secrets and the arguments of hooks are not covered.
+struct SettingChecksums {
+  std::map<std::string, std::string> by_key{};
 };
 
 struct Changes {

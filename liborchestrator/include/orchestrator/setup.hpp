@@ -56,8 +56,9 @@ struct Options {
 
 struct NewReplica {
   topology::InstanceKey server{};
-  std::string cluster{};   // its alias, or one of its servers
-  std::string position{};  // the GTIDs of a restored backup; MySQL 8.0.17 and later usually know them
+  std::string cluster{};             // its alias, or one of its servers
+  std::string position{};            // the GTIDs of a restored backup; MySQL 8.0.17 and later usually know them
+  bool accepts_differences = false;  // the restored backup may lack tables or accounts of the master
 };
 
 using OptionLines = std::map<topology::InstanceKey, std::vector<topology::supervisor::ServerSetting>>;

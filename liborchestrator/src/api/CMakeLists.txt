@@ -29,6 +29,7 @@ add_library(orchestrator_api STATIC
   control/group.cpp
   control/history.cpp
   control/instances.cpp
+  control/new_members.cpp
   control/protection.cpp
   control/operation_order.cpp
   control/pools.cpp

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -30,6 +31,10 @@ class Operations {
       topology::supervisor::DrainRequest request) = 0;
   virtual boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
       topology::InstanceKey replica) = 0;
+  virtual boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey server,
+                                                                    topology::InstanceKey master) = 0;
+  [[nodiscard]] virtual std::optional<topology::ClusterId> cluster_joined_by(
+      const topology::InstanceKey& server) const = 0;
 };
 
 }  // namespace orchestrator::api

@@ -1,6 +1,7 @@
-// Follows the fence list and the sources of detached replicas.
+// Follows the fence list, the joining members and the sources of detached replicas.
 #include "api/owning_cluster.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace orchestrator::api {
@@ -14,6 +15,11 @@ topology::ClusterIndex owning_cluster(const Call& call, topology::ClusterIndex c
     // A detached replica that has an alias was split off on purpose.
     if (!next && root.is_detached && (present.alias.empty() || present.alias == present.name)) {
       next = call.services.fleet.resolved(root.instance()->primary_channel()->source.reattached());
+    }
+    if (const auto joined = call.services.operations.cluster_joined_by(root.key()); joined && !next) {
+      const auto clusters = known.clusters();
+      const auto found = std::ranges::find(clusters, *joined, &topology::Cluster::id);
+      next = found == clusters.end() ? next : known.node(found->root).key();
     }
     if (const auto node = next ? known.find(*next) : std::nullopt) cluster = known.node(*node).cluster;
   }

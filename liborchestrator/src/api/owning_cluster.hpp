@@ -5,8 +5,8 @@
 
 namespace orchestrator::api {
 
-// The topology has a former master, and a detached replica, as a cluster of its own. This gives the cluster that it
-// came from, across any number of failovers; any other cluster unchanged.
+// The topology has a former master, a detached replica and a joining member as clusters of their own. This gives the
+// cluster that they belong to, across any number of failovers; any other cluster unchanged.
 [[nodiscard]] topology::ClusterIndex owning_cluster(const Call& call, topology::ClusterIndex cluster);
 
 }  // namespace orchestrator::api

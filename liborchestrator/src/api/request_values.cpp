@@ -28,10 +28,14 @@ const std::string& query_value(const http::RequestContext& context, std::string_
   return given == context.request.query.end() ? none : given->second;
 }
 
+bool is_same_flag(std::string_view given, std::string_view flag) {
+  return plain_name(given) == plain_name(flag);
+}
+
 topology::Result<bool> is_set(const http::Query& query, std::string_view name) {
   std::optional<bool> found;
   for (const auto& [given, value] : query) {
-    if (plain_name(given) != plain_name(name)) {
+    if (!is_same_flag(given, name)) {
       continue;
     }
     const bool is_on = value == "true" || value == "1";
@@ -52,7 +56,7 @@ std::string unknown_parameter(const http::Query& query, std::span<const std::str
                               std::span<const std::string_view> texts) {
   for (const auto& parameter : query) {
     const auto& name = parameter.first;
-    const auto is_meant = [&name](std::string_view flag) { return plain_name(flag) == plain_name(name); };
+    const auto is_meant = [&name](std::string_view flag) { return is_same_flag(name, flag); };
     if (name.empty() || name == "_" || std::ranges::count(texts, name) > 0 || std::ranges::any_of(flags, is_meant)) {
       continue;
     }
@@ -60,7 +64,8 @@ std::string unknown_parameter(const http::Query& query, std::span<const std::str
     for (const auto list : {flags, texts}) {
       for (const auto each : list) known += (known.empty() ? "" : ", ") + std::string(each);
     }
-    return "unknown parameter '" + name + "'; this route takes " + known + "; nothing was done";
+    return "unknown parameter '" + name + "'; this route takes " + (known.empty() ? "none" : known) +
+           "; nothing was done";
   }
   return {};
 }

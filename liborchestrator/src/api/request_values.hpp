@@ -16,6 +16,9 @@ namespace orchestrator::api {
 // Empty when the query has none of that name. Valid as long as the context.
 [[nodiscard]] const std::string& query_value(const http::RequestContext& context, std::string_view name);
 
+// Case, hyphens and underscores do not count.
+[[nodiscard]] bool is_same_flag(std::string_view given, std::string_view flag);
+
 // Whether a switch is on: "true" or "1"; off when it is not there. "dry-run", "dry_run" and "dryRun" are one name here:
 // a slip must not turn a dry run into a recovery. Errors: Errc::parse_error for any other value.
 [[nodiscard]] topology::Result<bool> is_set(const http::Query& query, std::string_view name);

@@ -1,6 +1,7 @@
 // Declares the permission and the audit entry of each route, and enforces what does not depend on its handler.
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <utility>
 
 #include "api/operation_names.hpp"
@@ -8,6 +9,7 @@
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/token_scope.hpp"
+#include "shared/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -25,7 +27,12 @@ struct RouteRule {
   std::string_view name;  // the first segment of the pattern
   RuleKind kind;
   std::string_view audit;
+  // All that its query may have besides the flags of its kind, separated by blanks. The routes of the Go program have
+  // no list, because its clients may send anything. Recoveries and planned operations check theirs by their own tables.
+  std::optional<std::string_view> parameters{};
 };
+
+constexpr std::string_view drain_parameters = "allow instances dc owner duration timeout tag";
 
 // For what scripts send every few minutes, and for what changes neither a server nor how it is recovered.
 constexpr std::string_view not_audited;
@@ -34,18 +41,19 @@ constexpr std::string_view not_audited;
 constexpr auto route_rules = std::to_array<RouteRule>({
     {"access-token", RuleKind::administration, "access-token"},
     {"ack-all-recoveries", RuleKind::usual, "ack-recovery"},
-    {"ack-errant-transactions", RuleKind::usual, "ack-errant-transactions"},
-    {"ack-lost-protection", RuleKind::usual, "ack-lost-protection"},
+    {"ack-errant-transactions", RuleKind::usual, "ack-errant-transactions", "comment"},
+    {"ack-lost-protection", RuleKind::usual, "ack-lost-protection", "comment"},
     {"ack-recovery", RuleKind::usual, "ack-recovery"},
     {"api-tokens", RuleKind::administration, not_audited},
     {"async-discover", RuleKind::usual, not_audited},
     {"begin-downtime", RuleKind::usual, "begin-downtime"},
+    {"begin-joining", RuleKind::usual, "begin-joining", "server"},
     {"begin-maintenance", RuleKind::usual, "begin-maintenance"},
-    {"create-api-token", RuleKind::administration, "create-api-token"},
+    {"create-api-token", RuleKind::administration, "create-api-token", "name role clusters duration"},
     {"deregister-hostname-unresolve", RuleKind::fleet_wide, not_audited},
     {"disable-global-recoveries", RuleKind::usual, "disable-global-recoveries"},
     {"discover", RuleKind::usual, not_audited},
-    {"drain", RuleKind::server_list, "drain"},
+    {"drain", RuleKind::server_list, "drain", drain_parameters},
     {"enable-global-recoveries", RuleKind::usual, "enable-global-recoveries"},
     {"end-downtime", RuleKind::usual, "end-downtime"},
     {"end-maintenance", RuleKind::usual, "end-maintenance"},
@@ -57,11 +65,11 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"login", RuleKind::session, "access-token"},
     {"logout", RuleKind::session, "access-token"},
     {"make-master", RuleKind::recovery, "recover"},
-    {"node-reload", RuleKind::administration, not_audited},
-    {"pause", RuleKind::usual, "pause"},
-    {"protect", RuleKind::usual, "protect"},
+    {"node-reload", RuleKind::administration, not_audited, ""},
+    {"pause", RuleKind::usual, "pause", "reason duration owner"},
+    {"protect", RuleKind::usual, "protect", "durability rebuild writeAloneAfter owner"},
     {"raft-add-peer", RuleKind::administration, not_audited},
-    {"raft-backup", RuleKind::administration, "raft-backup"},
+    {"raft-backup", RuleKind::administration, "raft-backup", ""},
     {"raft-remove-peer", RuleKind::administration, "raft-remove-peer"},
     {"raft-snapshot", RuleKind::administration, not_audited},
     {"raft-yield", RuleKind::administration, "raft-yield"},
@@ -75,20 +83,20 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"rejoin", RuleKind::recovery, "rejoin"},
     {"reload", RuleKind::administration, not_audited},
     {"reload-configuration", RuleKind::administration, "reload-configuration"},
-    {"reload-nodes", RuleKind::administration, "reload"},
-    {"resume", RuleKind::usual, "resume"},
+    {"reload-nodes", RuleKind::administration, "reload", ""},
+    {"resume", RuleKind::usual, "resume", "owner"},
     {"reset-hostname-resolve-cache", RuleKind::usual, not_audited},
-    {"retire", RuleKind::server_list, "retire"},
-    {"retire-kv-key", RuleKind::usual, "retire-kv-key"},
-    {"retire-kv-store", RuleKind::usual, "retire-kv-store"},
-    {"revoke-api-token", RuleKind::administration, "revoke-api-token"},
+    {"retire", RuleKind::server_list, "retire", drain_parameters},
+    {"retire-kv-key", RuleKind::usual, "retire-kv-key", "key"},
+    {"retire-kv-store", RuleKind::usual, "retire-kv-store", "store"},
+    {"revoke-api-token", RuleKind::administration, "revoke-api-token", "name"},
     {"set-cluster-alias", RuleKind::fleet_wide, "set-cluster-alias"},
     {"snapshot-topologies", RuleKind::usual, not_audited},
     {"submit-masters-to-kv-stores", RuleKind::usual, not_audited},
     {"submit-pool-instances", RuleKind::usual, not_audited},
     {"tag", RuleKind::usual, "put-instance-tag"},
-    {"undrain", RuleKind::server_list, "undrain"},
-    {"unprotect", RuleKind::usual, "unprotect"},
+    {"undrain", RuleKind::server_list, "undrain", drain_parameters},
+    {"unprotect", RuleKind::usual, "unprotect", "owner"},
     {"untag", RuleKind::usual, "delete-instance-tag"},
     {"untag-all", RuleKind::usual, "delete-instance-tag"},
 });
@@ -99,6 +107,7 @@ struct RequestChecks {
   bool refuses_dry_run = false;
   bool limits_texts = false;
   bool is_v3 = false;
+  const RouteRule* declared = nullptr;  // if it lists its parameters
 };
 
 std::string text_too_long(const http::RequestContext& context) {
@@ -117,6 +126,16 @@ std::string text_too_long(const http::RequestContext& context) {
   return {};
 }
 
+std::string undeclared_parameter(const RouteRule& rule, const http::Query& query) {
+  constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss"});
+  if (rule.kind == RuleKind::server_list) {
+    return unknown_parameter(query, flags, words_of(*rule.parameters, " "));
+  }
+  auto others = query;  // dry-run=false has always been accepted
+  std::erase_if(others, [](const auto& each) { return is_same_flag(each.first, "dry-run"); });
+  return unknown_parameter(others, {}, words_of(*rule.parameters, " "));
+}
+
 // Empty when the handler may run.
 std::string failed_check(RequestChecks checks, const http::RequestContext& context) {
   if (checks.acts) {
@@ -131,6 +150,11 @@ std::string failed_check(RequestChecks checks, const http::RequestContext& conte
     const auto dry_run = is_set(context.request.query, "dry-run");
     if (!dry_run || *dry_run) {
       return "this route has no dry run; nothing was done";
+    }
+  }
+  if (checks.declared != nullptr) {
+    if (auto error = undeclared_parameter(*checks.declared, context.request.query); !error.empty()) {
+      return error;
     }
   }
   return checks.limits_texts ? text_too_long(context) : std::string();
@@ -197,7 +221,8 @@ http::Route RouteTable::checked(std::string_view signature, http::Route route) c
                              .refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery &&
                                                 rule.kind != RuleKind::server_list,
                              .limits_texts = route.acts() && !name.starts_with("untag"),
-                             .is_v3 = base_.ends_with("/api/v3/")};
+                             .is_v3 = base_.ends_with("/api/v3/"),
+                             .declared = rule.parameters ? &*listed : nullptr};
   auto handler = with_checks(services_, checks, std::move(route.handler));
   if (route.scope == http::Scope::cluster) {
     handler = within_token_scope(services_, std::move(handler));

@@ -18,6 +18,7 @@
 #include "api/recoveries.hpp"
 #include "http/authentication.hpp"
 #include "http/router.hpp"
+#include "orchestrator/group_types.hpp"
 #include "state/operator_store.hpp"
 #include "topology/problems.hpp"
 #include "topology/topology.hpp"
@@ -164,6 +165,9 @@ struct ApiServices {
   std::function<boost::asio::awaitable<Reloaded>(const http::Request&)> reload_nodes{};
   // Brings what group() says of the other nodes' settings and releases up to date. May be empty.
   std::function<boost::asio::awaitable<void>()> compare_nodes{};
+  // Runs RebuildCheckProcesses on this node. May be empty.
+  std::function<boost::asio::awaitable<CopyCheck>(topology::InstanceKey donor, topology::InstanceKey server)>
+      check_copy{};
   Recoveries& recoveries;
   FailoverReadiness& readiness;
   Operations& operations;

@@ -284,6 +284,19 @@ Control::Pending<void> Control::discover(Key instance) {
   return perform<void>(*this, action("discover", {{"host", key.hostname}, {"port", std::to_string(key.port)}}));
 }
 
+Control::Pending<void> Control::begin_joining(std::string_view cluster, Key server) {
+  const InstanceKey key = server;
+  return perform<void>(*this, cluster_action(cluster, "begin-joining", {{"server", key.to_string()}}));
+}
+
+Control::Pending<CopyCheck> Control::check_copy(Key donor, Key server) {
+  const InstanceKey key = server;
+  return perform<CopyCheck>(*this, ControlRequest{.path = "instances" + segments_of(donor) +
+                                                          "/copy-check?server=" + percent_encode(key.to_string()),
+                                                  .takes_long = true,
+                                                  .form = ControlRequest::Form::object});
+}
+
 Control::Pending<void> Control::forget(Key instance) {
   return perform<void>(*this, action_on(instance, "forget"));
 }

@@ -62,6 +62,14 @@ Control::Pending<std::vector<GroupSummary::Problem>> Control::node_problems() {
   return perform<std::vector<GroupSummary::Problem>>(*this, request);
 }
 
+Control::Pending<SettingChecksums> Control::setting_checksums() {
+  return perform<SettingChecksums>(*this, legacy_reading("node-settings", ControlRequest::Form::object));
+}
+
+Control::Pending<Caller> Control::caller() {
+  return perform<Caller>(*this, ControlRequest{.path = "caller", .form = ControlRequest::Form::object});
+}
+
 Control::Pending<void> Control::add_member(std::string_view address) {
   return perform<void>(*this, member_action(address, "add"));
 }

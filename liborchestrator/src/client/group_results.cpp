@@ -80,6 +80,20 @@ void decode(const json::value& from, CreatedToken& token) {
   decode(from.at("report").at("Token"), token.secret);
 }
 
+void decode(const json::value& from, Caller& caller) {
+  caller = {text_at(from, "user"), from.at("mayChange").as_bool()};
+}
+
+void decode(const json::value& from, CopyCheck& check) {
+  check = {from.at("hasRun").as_bool(), text_at(from, "failure")};
+}
+
+void decode(const json::value& from, SettingChecksums& checksums) {
+  for (const auto& each : from.at("Settings").as_object()) {
+    checksums.by_key.emplace(std::string(each.key()), std::string(each.value().as_string()));
+  }
+}
+
 void decode(const json::value& from, Changes& changes) {
   changes = {std::string(from.at("cursor").as_string()), texts_at(from, "topics")};
 }

@@ -21,7 +21,8 @@ namespace asio = boost::asio;
 using Stage = net::ConnectError::Stage;
 using Cause = net::ExchangeError::Cause;
 
-constexpr std::size_t longest_body = std::uint64_t{2} << 30U;  // a backup is one answer
+constexpr std::size_t longest_backup = std::uint64_t{2} << 30U;
+constexpr std::size_t longest_answer = std::uint64_t{256} << 20U;  // all-instances takes about 3 KB for a server
 constexpr std::array retry_pauses{std::chrono::milliseconds(100), std::chrono::milliseconds(200),
                                   std::chrono::milliseconds(500), std::chrono::milliseconds(1000)};
 
@@ -112,7 +113,8 @@ asio::awaitable<void> exchange(Attempt& attempt, net::Deadline connect_deadline,
     attempt.outcome = failure_of(*unconnected, attempt.server.address.host);
     co_return;
   }
-  auto answer = co_await connection.exchange(attempt.message, longest_body, deadline);
+  const auto limit = attempt.message.target.ends_with("/raft-backup") ? longest_backup : longest_answer;
+  auto answer = co_await connection.exchange(attempt.message, limit, deadline);
   if (answer) {
     attempt.outcome = HttpAnswer{static_cast<int>(answer->status), std::move(answer->reason), std::move(answer->body)};
     co_return;

@@ -42,6 +42,9 @@ void decode(const boost::json::value& from, ProxySummary& proxy);
 void decode(const boost::json::value& from, AuditSummary& entry);
 void decode(const boost::json::value& from, TokenSummary& token);
 void decode(const boost::json::value& from, CreatedToken& token);
+void decode(const boost::json::value& from, Caller& caller);
+void decode(const boost::json::value& from, CopyCheck& check);
+void decode(const boost::json::value& from, SettingChecksums& checksums);
 void decode(const boost::json::value& from, Changes& changes);
 void decode(const boost::json::value& from, std::string& bytes);
 

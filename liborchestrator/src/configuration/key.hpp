@@ -51,10 +51,16 @@ struct Key {
   Reload reload = Reload::live;
   Effect effect = Effect::honoured;
   std::string_view synonym_of = {};  // the name under which the same member is documented
+  bool is_of_one_node = false;       // two nodes must not have the same value, so setup copies it to no other node
 
   [[nodiscard]] constexpr Key restart() const {
     Key key = *this;
     key.reload = Reload::restart;
+    return key;
+  }
+  [[nodiscard]] constexpr Key of_one_node() const {
+    Key key = *this;
+    key.is_of_one_node = true;
     return key;
   }
   [[nodiscard]] constexpr Key without_effect() const {

@@ -17,9 +17,11 @@ constexpr Key raft_keys[] = {
         "change "
         "later; RaftAdvertise when empty. Here, in RaftBind, RaftAdvertise and HTTPAdvertise, ${NAME} is replaced by "
         "that environment variable."}
+        .of_one_node()
         .restart(),
-    Key{"RaftBind", raft<&RaftSettings::bind>, "Address to listen on for the other nodes."}.restart(),
+    Key{"RaftBind", raft<&RaftSettings::bind>, "Address to listen on for the other nodes."}.of_one_node().restart(),
     Key{"RaftAdvertise", raft<&RaftSettings::advertise>, "That address as the others see it; RaftBind when empty."}
+        .of_one_node()
         .restart(),
     Key{"RaftDataDir", raft<&RaftSettings::data_dir>, "Directory of this node's log, vote and snapshots."}.restart(),
     Key{"DefaultRaftPort", raft<&RaftSettings::default_port>, "Port of a node that is named without one."}

@@ -33,12 +33,16 @@ constexpr Field http = field<&Configuration::http, M>;
 constexpr Key http_keys[] = {
     Key{"ListenAddress", http<&HttpSettings::listen_address>,
         "Address to serve HTTP on: \":3000\" for every local address, \"127.0.0.1:3000\", \"[::1]:3000\"."}
+        .of_one_node()
         .restart(),
-    Key{"ListenSocket", http<&HttpSettings::listen_socket>, "Unix socket to serve HTTP on instead of TCP."}.restart(),
+    Key{"ListenSocket", http<&HttpSettings::listen_socket>, "Unix socket to serve HTTP on instead of TCP."}
+        .of_one_node()
+        .restart(),
     Key{"HTTPAdvertise", http<&HttpSettings::advertise>,
         "URL, with scheme, host and port only, under which the other nodes and clients reach this one. When empty: "
         "http (https with UseSSL), "
         "the host of RaftAdvertise and the port of ListenAddress."}
+        .of_one_node()
         .restart(),
     Key{"HTTPAllowedHosts", http<&HttpSettings::allowed_hosts>,
         "Host names that requests may use, against DNS rebinding; empty allows all. IP addresses, localhost and this "
@@ -89,6 +93,7 @@ constexpr Key backend_keys[] = {
         .range(0, 65535)
         .restart(),
     Key{"MySQLOrchestratorDatabase", backend<&BackendSettings::database>, "Name of the MySQL state database."}
+        .of_one_node()
         .restart(),
     Key{"MySQLOrchestratorUser", backend<&BackendSettings::user>, "Account for the MySQL state database."}.restart(),
     Key{"MySQLOrchestratorPassword", backend<&BackendSettings::password>,

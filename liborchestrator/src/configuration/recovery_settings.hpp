@@ -132,6 +132,11 @@ struct HookSettings {
   std::vector<std::string> on_problem;
   std::chrono::seconds on_problem_timeout{30};
   std::chrono::seconds on_problem_after{10};
+
+  // With only our script for MariaDB, MySQL servers are still copied by CLONE.
+  [[nodiscard]] bool copies_only_mariadb() const {
+    return rebuild.size() == 1 && rebuild.front().ends_with("orchestrator-rebuild-mariadb copy");
+  }
 };
 
 }  // namespace orchestrator

@@ -6,6 +6,7 @@
 #include "configuration/credentials.hpp"
 #include "configuration/key.hpp"
 #include "configuration/text_file.hpp"
+#include "shared/utf16.hpp"
 
 namespace orchestrator {
 namespace {
@@ -64,6 +65,8 @@ std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configur
 }
 
 Secret secret_in(std::string text, std::string path) {
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) text = utf8_from_utf16(text).value_or(text);
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);  // a byte order mark
   text.erase(text.find_last_not_of("\r\n") + 1);
   return Secret(std::move(text), std::move(path));
 }

@@ -10,7 +10,8 @@ bool is_recovery(const Work& work) {
 
 bool is_transitional(Member::State state) {
   using enum Member::State;
-  return state == stopped || state == broken || state == outside || state == writable || state == lagging;
+  return state == stopped || state == broken || state == outside || state == writable || state == lagging ||
+         state == joining;
 }
 
 // A failover that is held never starts, so only the readiness points tell of it.

@@ -80,8 +80,27 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   services.group = [this] { return parts_.health.group_status(); };
   services.reload_nodes = [this](const http::Request& request) { return agreement_.reload_nodes(request); };
   services.compare_nodes = [this] { return agreement_.compare(); };
+  services.check_copy = std::bind_front(&HttpService::check_copy, this);
   services.trouble = [this] { return parts_.health.trouble(); };
   return std::make_shared<const api::ApiServices>(std::move(services));
+}
+
+asio::awaitable<CopyCheck> HttpService::check_copy(topology::InstanceKey donor, topology::InstanceKey server) {
+  const auto& hooks = parts_.configuration.hooks;
+  const auto known = fleet_.topology();
+  const auto index = known->find(donor);
+  const auto* const source = index ? known->node(*index).instance() : nullptr;
+  if (hooks.rebuild_check.empty() ||
+      (hooks.copies_only_mariadb() && source != nullptr && !source->version.is_mariadb())) {
+    co_return CopyCheck();
+  }
+  auto list = hook_list(hooks, HookMoment::rebuild_check);
+  HookValues values{.command = "rebuild",
+                    .failed = std::move(server),
+                    .successor = topology::HookSuccessor{std::move(donor)},
+                    .requested_command = "rebuild"};
+  const auto report = co_await copy_checks_.run(std::move(list), std::move(values));
+  co_return CopyCheck{true, report.first_failure()};
 }
 
 http::Result<std::optional<http::Forwarding>> HttpService::make_forwarding() {
@@ -236,6 +255,7 @@ asio::awaitable<void> HttpService::finish_present_requests() {
 }
 
 asio::awaitable<void> HttpService::stop() {
+  copy_checks_.stop();
   tick_.stop();
   load_tick_.stop();
   backend_.stop();

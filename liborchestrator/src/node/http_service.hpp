@@ -16,6 +16,7 @@
 #include "api/services.hpp"
 #include "configuration/configuration.hpp"
 #include "group/group.hpp"
+#include "hooks/hook_runner.hpp"
 #include "http/application.hpp"
 #include "http/server.hpp"
 #include "node/agreement_watch.hpp"
@@ -89,6 +90,7 @@ class HttpService {
   [[nodiscard]] http::Router make_router();
   void add_monitoring(http::Router& router);
   void listen_locally(const std::filesystem::path& socket);
+  boost::asio::awaitable<CopyCheck> check_copy(topology::InstanceKey donor, topology::InstanceKey server);
   boost::asio::awaitable<void> count_queue();
   boost::asio::awaitable<void> sample_load();
 
@@ -113,6 +115,7 @@ class HttpService {
   CertificateWatch certificates_{executor_, parts_.configuration, parts_.health};
   RecoveryWatch recovery_watch_;
   ProblemWatch problem_watch_;
+  HookRunner copy_checks_{executor_};
   NodeMetrics node_;
   GraphiteSender graphite_;
   std::shared_ptr<const api::ApiServices> services_;

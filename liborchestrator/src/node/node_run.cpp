@@ -36,6 +36,7 @@
 #include "settings/group_settings.hpp"
 #include "settings/raft_addresses.hpp"
 #include "settings/recovery_policies.hpp"
+#include "shared/text.hpp"
 #include "state/replicated_state.hpp"
 #include "state/state_service.hpp"
 
@@ -333,6 +334,13 @@ asio::awaitable<bool> Run::start_group() {
   const auto started = co_await group_->start();
   if (!started) {
     may_join_anew_ = has_others(configuration_) && started.error().code == consensus::Errc::corrupt;
+    if (may_join_anew_) {  // the library's advice to empty the node is about to be carried out
+      const auto& cause = started.error().context;
+      log_warning("this node's log or snapshot is damaged: {}",
+                  without_blanks_around(std::string_view(cause).substr(0, cause.find("empty this node")), ":; "));
+      error_ = NodeError{NodeErrc::cannot_start, started.error().message()};
+      co_return false;
+    }
     const auto problem = listening_problem(configuration_.raft, system_network());
     fail(problem ? started.error().context + "; " + problem->text() : started.error().message());
     co_return false;

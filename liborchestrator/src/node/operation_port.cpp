@@ -45,6 +45,21 @@ boost::asio::awaitable<topology::Result<topology::TransactionSet>> LeaderOperati
   co_return errant;
 }
 
+boost::asio::awaitable<topology::Result<void>> LeaderOperations::add_member(topology::InstanceKey server,
+                                                                            topology::InstanceKey master) {
+  const auto services = leader_services_();
+  if (!services) {
+    co_return not_leading();
+  }
+  auto added = co_await services->supervisor().add_member(std::move(server), std::move(master));
+  co_return added;
+}
+
+std::optional<topology::ClusterId> LeaderOperations::cluster_joined_by(const topology::InstanceKey& server) const {
+  const auto services = leader_services_();
+  return services ? services->supervisor().cluster_joined_by(server) : std::nullopt;
+}
+
 std::vector<topology::supervisor::RunningOperation> LeaderOperations::running() const {
   const auto services = leader_services_();
   return services ? services->supervisor().running() : std::vector<topology::supervisor::RunningOperation>();

@@ -18,6 +18,10 @@ class LeaderOperations final : public api::Operations {
       topology::supervisor::DrainRequest request) override;
   boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
       topology::InstanceKey replica) override;
+  boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey server,
+                                                            topology::InstanceKey master) override;
+  [[nodiscard]] std::optional<topology::ClusterId> cluster_joined_by(
+      const topology::InstanceKey& server) const override;
 
  private:
   LeaderServicesNow leader_services_;

@@ -271,8 +271,7 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
     }
     return lines;
   };
-  const auto& copies = configuration.hooks.rebuild;
-  policy.clones_mysql = copies.size() == 1 && copies.front().ends_with("orchestrator-rebuild-mariadb copy");
+  policy.clones_mysql = configuration.hooks.copies_only_mariadb();
   policy.repairs_drift = cluster_filter(from.repair_drift_cluster_filters);
   policy.restores_settings = from.restore_settings;
   policy.recovers_locked_semi_sync_master = from.recover_locked_semi_sync_master;

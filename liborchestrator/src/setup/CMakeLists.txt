@@ -4,6 +4,8 @@ add_library(orchestrator_provisioning STATIC
   add_replica.cpp
   certificates.cpp
   cluster.cpp
+  contents.cpp
+  copies.cpp
   enrollment.cpp
   files.cpp
   gtids.cpp

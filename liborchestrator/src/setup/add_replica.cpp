@@ -1,10 +1,15 @@
 // Adds a replica: the administrator's login prepares the server, and the leader copies or attaches it.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <future>
+#include <span>
 
-#include "setup/installation.hpp"
+#include "setup/contents.hpp"
+#include "setup/copies.hpp"
 #include "setup/new_server.hpp"
 #include "setup/work.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -13,10 +18,11 @@ namespace {
 // mariadb-install-db creates an empty schema `test`.
 constexpr auto first_schema_query =
     "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', "
-    "'information_schema', "
-    "'performance_schema', '#mysql50#lost+found', '#mysql50#.rebuild') AND (SCHEMA_NAME <> 'test' OR EXISTS (SELECT 1 "
-    "FROM information_schema.TABLES "
-    "WHERE TABLE_SCHEMA = 'test')) ORDER BY 1 LIMIT 1";
+    "'information_schema', 'performance_schema', '#mysql50#lost+found', '#mysql50#.rebuild') AND (SCHEMA_NAME <> "
+    "'test' "
+    "OR EXISTS (SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'test') "
+    "OR EXISTS (SELECT 1 FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'test') "
+    "OR EXISTS (SELECT 1 FROM information_schema.EVENTS WHERE EVENT_SCHEMA = 'test')) ORDER BY 1 LIMIT 1";
 
 template <class Value>
 Result<void> outcome_of(const ControlResult<Value>& answer) {
@@ -89,9 +95,9 @@ class AddReplica final : public Plan::Work {
         channel == nullptr || !channel->is_replicating()) {
       return failure("{} does not replicate; orchestrator-client status says why", name());
     }
-    print(fmt::format("\n{} is a replica of {}. {} it catch up:\n  orchestrator-client status {}\n", name(),
-                      topology::log_text(wanted_.cluster), needs_lines_ ? "Edit its option file, and watch" : "Watch",
-                      topology::shell_word(wanted_.cluster)));
+    print(fmt::format("\n{} is a replica of {}. {} it catch up:\n  {}\n", name(), topology::log_text(wanted_.cluster),
+                      needs_lines_ ? "Edit its option file, and watch" : "Watch",
+                      topology::log_text(topology::client_command("status", wanted_.cluster))));
     return {};
   }
 
@@ -116,10 +122,12 @@ class AddReplica final : public Plan::Work {
   }
 
   Result<void> find_cluster() {
-    auto found = find_installation(options);
-    if (!found || !found->node) {
-      return found ? failure("add-replica needs a running orchestrator: {}", found->why_no_node.message)
-                   : found.error();
+    auto found = find_installation(options, wanted_.cluster);
+    if (auto allowed = found ? check_may_change(*found) : found.error(); !allowed) {
+      return allowed;
+    }
+    if (!found->node) {
+      return failure("add-replica needs a running orchestrator: {}", found->why_no_node.message);
     }
     if (!found->configuration) {
       return failure("the accounts of the running orchestrator are not known; name its configuration with --config");
@@ -147,18 +155,44 @@ class AddReplica final : public Plan::Work {
     return key() == cluster.master().key ? failure("{} is the master", name()) : Result<void>();
   }
 
-  Result<void> check_copy_method() {
-    const auto& hooks = installation_.configuration->hooks.rebuild;
-    const bool is_for_mariadb = hooks.size() == 1 && hooks.front().ends_with("orchestrator-rebuild-mariadb copy");
-    if (!hooks.empty() && (!is_for_mariadb || cluster.master().version.is_mariadb())) {
+  Result<void> check_copy() {
+    const auto& hooks = installation_.configuration->hooks;
+    const bool is_mariadb = cluster.master().version.is_mariadb();
+    const auto obstacle = is_mariadb && hooks.rebuild.empty()
+                              ? installation_.file.string() + " has no RebuildProcesses for these servers"
+                              : find_copy_obstacle(cluster, options, installation_, master_, wanted_.server);
+    if (obstacle.empty()) {
       return {};
     }
-    const auto obstacle = uses_clone(cluster, options)
-                              ? find_clone_obstacle(cluster)
-                              : installation_.file.string() + " has no RebuildProcesses for these servers";
-    return obstacle.empty()
-               ? Result<void>()
-               : failure("{} cannot be copied: {}. Or restore a backup on {}", master_.to_string(), obstacle, name());
+    return failure(
+        "{} cannot be copied: {}. Nothing was changed. Correct that, or restore a backup on {}{}", master_.to_string(),
+        obstacle, name(),
+        is_mariadb && hooks.copies_only_mariadb() ? ".\n" + describe_ssh_preparation({master_, wanted_.server}) : "");
+  }
+
+  Result<void> check_contents(const Accounts& accounts) {
+    constexpr std::size_t most_names = 20;
+    const auto& instance = server_.instance;
+    const auto position = topology::TransactionSet::parse(
+        instance.version.flavour, wanted_.position.empty() ? instance.executed_gtid_set : wanted_.position);
+    const auto missing = wanted_.accepts_differences ? std::vector<std::string>()
+                                                     : find_missing_objects(cluster, key(), position.value(), accounts);
+    if (!missing || missing->empty()) {
+      return missing ? Result<void>() : missing.error();
+    }
+    return failure(
+        "{} lacks what {} has: {}{}. Nothing was changed. Complete the restore, and create the accounts after SET "
+        "sql_log_bin = 0. If the server does not need them as the master, add --accept-differences",
+        name(), master_.to_string(), fmt::join(std::span(*missing).first(std::min(missing->size(), most_names)), ", "),
+        missing->size() > most_names ? fmt::format(" and {} more", missing->size() - most_names) : "");
+  }
+
+  // A leader of an earlier release lacks the call, and shows the server as a cluster until it replicates.
+  Result<void> begin_joining() {
+    const auto joined = blocking(installation_.node->begin_joining(wanted_.cluster, wanted_.server));
+    return joined || joined.error().code != ControlErrc::not_found
+               ? outcome_of(joined)
+               : outcome_of(blocking(installation_.node->discover(wanted_.server)));
   }
 
   Result<void> add_steps(Filling filling, const Steps& settings) {
@@ -168,7 +202,7 @@ class AddReplica final : public Plan::Work {
           "the nodes would not log in to {} as {}; add it to the Match of the cluster's entry in Servers, and reload",
           name(), accounts.topology.user);
     }
-    const auto possible = filling == Filling::copy ? check_copy_method() : Result<void>();
+    const auto possible = filling == Filling::copy ? check_copy() : check_contents(accounts);
     const auto logins = possible ? plan_replica_accounts(cluster, key(), accounts, filling) : possible.error();
     if (!logins) {
       return logins.error();
@@ -179,8 +213,7 @@ class AddReplica final : public Plan::Work {
       steps.push_back(
           {fmt::format("{}: set its position to {}", name(), wanted_.position), [this] { return set_position(); }});
     }
-    steps.push_back({"orchestrator: discover " + name(),
-                     [this] { return outcome_of(blocking(installation_.node->discover(wanted_.server))); }});
+    steps.push_back({"orchestrator: discover " + name(), [this] { return begin_joining(); }});
     namespace operations = topology::operations;
     auto request = filling == Filling::copy ? operations::rebuild(key(), operations::RebuildMethod::copy)
                                             : operations::attach_replica(key(), master_);

@@ -11,6 +11,7 @@
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/server_model.hpp"
 #include "topology/mysql/session.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::setup {
 
@@ -121,8 +122,11 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
   const auto index = settled ? fleet->find(discovery_.resolved((*seen)->key)) : std::nullopt;
   if (!index) {
     const auto login = try_login(seed, policy_.probe->credentials);
-    return failure("cannot read {}: {}{}", seed.to_string(), settled ? "it is not known" : settled.error().message(),
-                   login ? "" : login_advice(login.error()));
+    auto error =
+        failure("cannot read {}: {}{}", seed.to_string(), settled ? "it is not known" : settled.error().message(),
+                login ? "" : login_advice(login.error()));
+    error.number = login ? 0 : login.error().number;
+    return error;
   }
   const auto& cluster = fleet->cluster_of(fleet->node(*index));
   auto members = cluster.members;
@@ -209,8 +213,9 @@ Result<void> Cluster::check_unread(const InstanceKey& server) {
   }
   return failure(
       "cannot read {0}: {1}; the login must work on every server of the cluster, from this host. To leave it out, add "
-      "--ignore {0}",
-      server.to_string(), login ? "it does not answer a probe" : login.error().message());
+      "--ignore {2}",
+      server.to_string(), login ? "it does not answer a probe" : login.error().message(),
+      topology::shell_word(server.to_string()));
 }
 
 std::set<InstanceKey> Cluster::names_of(const InstanceKey& server) const {

@@ -1,9 +1,12 @@
 // What a running node knows counts more than what any file says.
 #include "setup/enrollment.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "configuration/loader.hpp"
+#include "topology/text.hpp"
 
 namespace orchestrator::setup {
 namespace {
@@ -20,7 +23,8 @@ Result<std::string> choose_alias(const Installation& installation, const Cluster
     if (wanted == known || wanted == Options().alias) {
       return known;
     }
-    return failure("orchestrator knows this cluster as {0}; run setup with --alias {0}", known);
+    return failure("orchestrator knows this cluster as {}; run setup with --alias{}{}", known,
+                   known.starts_with('-') ? "=" : " ", topology::shell_word(known));
   }
   if (const auto& configured = installation.configuration;
       configured && !declares(*configured, cluster, wanted) &&
@@ -125,6 +129,29 @@ Result<Enrollment::Way> choose_way(const Enrollment& chosen, const Cluster& clus
   return chosen.has_own_login || has_other_file ? entry : commands;
 }
 
+// The operator adds an entry by hand, so a refusal matters there only if it is of a token that was given, or if the
+// entry is merely the way around that refusal.
+Result<void> check_node_agrees(const Enrollment& chosen, const Cluster& cluster, const Options& options) {
+  using enum Enrollment::Way;
+  const auto& installation = chosen.installation;
+  const bool is_refused =
+      !installation.node && chosen.way != new_files &&
+      (!options.group.token.empty() || (chosen.way == entry && installation.configuration && !chosen.has_own_login));
+  if (chosen.way == commands || is_refused) {
+    return check_may_change(installation);
+  }
+  const bool replaces_node = !options.nodes.empty() && options.configuration.empty() && installation.configuration &&
+                             !installation.configuration->raft.enabled &&
+                             installation.file != options.installed_configuration &&
+                             !known_alias(installation, cluster).empty();
+  const auto keys = replaces_node ? find_other_settings(installation) : std::vector<std::string>();
+  return keys.empty() ? Result<void>()
+                      : failure(
+                            "the running orchestrator has other settings than {}, which the group would lose: {}. "
+                            "Name the node's configuration with --config",
+                            installation.file.string(), fmt::join(keys, ", "));
+}
+
 ProtectOptions protection_of(const Options& options, const std::string& durability) {
   using enum topology::Durability;
   ProtectOptions protection{.durability = durability.empty()     ? undeclared
@@ -165,7 +192,8 @@ Result<Enrollment> plan_enrollment(const Cluster& cluster, const Options& option
     return way.error();
   }
   chosen.way = *way;
-  return chosen;
+  const auto agreed = check_node_agrees(chosen, cluster, options);
+  return agreed ? Result<Enrollment>(std::move(chosen)) : agreed.error();
 }
 
 ControlResult<void> enroll(const Cluster& cluster, const Options& options, const Installation& installation,

@@ -4,11 +4,11 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
-#include <array>
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 
 #include "configuration/address.hpp"
+#include "configuration/key.hpp"
 #include "setup/certificates.hpp"
 #include "shared/durable_file.hpp"
 #include "topology/instance_name.hpp"
@@ -188,20 +188,45 @@ json::value json_in(const fs::path& path) {
   return json::parse(text.substr(std::min(text.find('{'), text.size())), ignored);
 }
 
+// A node accepts a key in either case, and under its older names.
+json::object with_table_names(const json::object& keys) {
+  json::object named;
+  for (const auto& [name, value] : keys) {
+    const auto* const key = find_key(name);
+    named[key == nullptr ? std::string_view(name) : key->synonym_of.empty() ? key->name : key->synonym_of] = value;
+  }
+  return named;
+}
+
+bool is_of_one_node(std::string_view name) {
+  const auto* const key = find_key(name);
+  return key != nullptr && key->is_of_one_node;
+}
+
+// A database of that name on the node's own host is another one.
+bool has_shared_state_server(const json::object& member) {
+  const auto* const host = member.if_contains("MySQLOrchestratorHost");
+  return host != nullptr && *host != "localhost" && *host != "127.0.0.1" && *host != "::1";
+}
+
 // A further node must act as the members do, whose passwords, hooks and routing may have changed since the first run.
-// With a member's RaftNodeId, it would replace that member.
 json::object like_member(const json::object& member, const json::object& own) {
-  constexpr auto own_names = std::to_array<std::string_view>(
-      {"ListenAddress", "HTTPAdvertise", "RaftAdvertise", "RaftBind", "RaftNodeId", "RaftNodes", "RaftSSLValidNames"});
   json::object keys;
   for (const auto& each : member) {
-    const auto is_its_name = [&](std::string_view name) { return boost::iequals(name, std::string_view(each.key())); };
-    if (std::ranges::none_of(own_names, is_its_name)) keys.insert(each);
+    const bool is_local = each.key() == "MySQLOrchestratorDatabase" && !has_shared_state_server(member);
+    if (is_local || !is_of_one_node(each.key())) keys.insert(each);
   }
-  for (const auto name : own_names) {
-    if (own.contains(name)) keys[name] = own.at(name);
+  for (const auto& [name, value] : own) {
+    if (is_of_one_node(name) || name == "RaftNodes" || name == "RaftSSLValidNames") keys[name] = value;
   }
   return keys;
+}
+
+bool is_entry_of(const json::value& entry, const std::string& alias) {
+  return entry.is_object() && std::ranges::any_of(entry.get_object(), [&](const auto& each) {
+           return boost::iequals(std::string_view(each.key()), "Match") &&
+                  each.value() == json::value("alias=" + alias);
+         });
 }
 
 // Each node of a group has a state of its own.
@@ -213,8 +238,9 @@ json::object after_single_node(json::object keys, const fs::path& path, const Op
   }
   keys.erase("RestoreSettingsAfterRecovery");
   std::string dropped;
-  for (const auto& [name, value] : single.get_object()) {
-    if (name == "BackendDB" || name == "ListenSocket" || name.starts_with("MySQLOrchestrator")) {
+  for (const auto& [name, value] : with_table_names(single.get_object())) {
+    if (name == "BackendDB" || name.starts_with("MySQLOrchestrator") ||
+        (is_of_one_node(name) && !keys.contains(name))) {
       dropped += (dropped.empty() ? ", except " : ", ") + std::string(name);
     } else if (value != "saved-transactions") {
       keys[name] = value;
@@ -222,9 +248,7 @@ json::object after_single_node(json::object keys, const fs::path& path, const Op
   }
   if (auto* const entries = keys["Clusters"].if_array()) {
     for (auto& entry : *entries) {
-      entry = entry.at("Match") == json::value("alias=" + options.alias)
-                  ? with_policy(entry.as_object(), options, durability)
-                  : entry;
+      entry = is_entry_of(entry, options.alias) ? with_policy(entry.as_object(), options, durability) : entry;
     }
   }
   carried = fmt::format("The nodes also get the clusters, routing and other keys of {}{}.\n", path.string(), dropped);
@@ -295,7 +319,8 @@ FilesPlan plan_files(const Cluster& cluster, const Options& options, const Enrol
       found.configuration && !found.configuration->raft.enabled ? found.file : output / configuration_name;
   keys = after_single_node(keys, single.lexically_normal(), options, durability, plan.carried);
   const bool extends_group = found.configuration && found.configuration->raft.enabled && is_there(output / "ca.key");
-  const auto member = extends_group ? json_in(found.file) : json::value();
+  auto member = extends_group ? json_in(found.file) : json::value();
+  member = member.is_object() ? with_table_names(member.get_object()) : member;
   if (extends_group && found.node) plan.carried.clear();  // the group has already replaced the single node
   add_file(plan, output / "ca.key", new_private_key);
   add_file(plan, output / "ca.pem", [output] { return authority_certificate(content_of(output / "ca.key")); });
@@ -304,6 +329,11 @@ FilesPlan plan_files(const Cluster& cluster, const Options& options, const Enrol
     const auto own = node_keys(keys, options, node, accounts);
     const bool is_added = member.is_object() && !is_there(directory / configuration_name);
     add_configuration(plan, directory, is_added ? like_member(member.get_object(), own) : own);
+    if (is_added && has_shared_state_server(member.get_object())) {
+      plan.keys_to_set +=
+          fmt::format("\nEach node needs its own database. Create one, and set MySQLOrchestratorDatabase in {}.\n",
+                      (directory / configuration_name).lexically_normal().string());
+    }
     add_file(plan, directory / "ca.pem", [output] { return content_of(output / "ca.pem"); });
     if (!options.ca_file.empty()) {
       add_file(plan, directory / servers_authority_name, [file = options.ca_file] { return content_of(file); });

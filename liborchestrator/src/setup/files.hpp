@@ -9,6 +9,7 @@ struct FilesPlan {
   std::string carried;            // what a group takes over from the single node, for people; "" without one
   Steps steps;                    // for the files that are missing
   std::string configuration;      // of the first node, without passwords
+  std::string keys_to_set;        // what the operator must add to the files of further nodes, for people
   std::vector<std::string> kept;  // configurations that exist and differ from the plan
 };
 [[nodiscard]] FilesPlan plan_files(const Cluster& cluster, const Options& options, const Enrollment& enrollment,

@@ -7,6 +7,7 @@
 
 #include "configuration/address.hpp"
 #include "configuration/loader.hpp"
+#include "configuration/shared_settings.hpp"
 #include "shared/text.hpp"
 
 namespace orchestrator::setup {
@@ -50,10 +51,14 @@ ClientOptions access_to(const Configuration& configuration, const Options& optio
   return access;
 }
 
-Installation ask_node(ClientOptions access) {
+// A token for some clusters may list only those.
+Installation ask_node(ClientOptions access, std::string_view cluster) {
   access.operation_timeout = std::chrono::weeks(1);  // for a copy; the leader has limits of its own
   auto client = Client::create(access);
   auto fleet = client ? blocking((*client)->topology()) : client.error();
+  if (client && !fleet && fleet.error().code == ControlErrc::access_denied && !cluster.empty()) {
+    fleet = blocking((*client)->topology(cluster));
+  }
   if (!fleet) {
     return {.why_no_node = fleet.error()};
   }
@@ -64,7 +69,7 @@ bool has_accounts(const Configuration& configuration) {
   return !configuration.topology.user.empty() && !configuration.attributes.replication_user.empty();
 }
 
-Result<Installation> from_file(const std::filesystem::path& file, const Options& options) {
+Result<Installation> from_file(const std::filesystem::path& file, const Options& options, std::string_view cluster) {
   auto loaded = load_configuration(only_configuration_file(file), process_environment());
   if (!loaded.configuration) {
     return failure("{}", without_blanks_around(to_lines(loaded.diagnostics)));
@@ -72,24 +77,24 @@ Result<Installation> from_file(const std::filesystem::path& file, const Options&
   if (!has_accounts(*loaded.configuration)) {
     return failure("{} does not have both MySQLTopologyUser and ReplicationUser", file.string());
   }
-  auto found = ask_node(access_to(*loaded.configuration, options));
+  auto found = ask_node(access_to(*loaded.configuration, options), cluster);
   found.file = file;
   found.configuration = std::move(loaded.configuration);
   return found;
 }
 
 // The package's file has no accounts, and only root may read it. Its node is asked all the same.
-Installation on_this_host(const Options& options) {
+Installation on_this_host(const Options& options, std::string_view cluster) {
   const auto& file = options.installed_configuration;
   if (is_there(file)) {
     const auto loaded = load_configuration(only_configuration_file(file), process_environment());
     const auto configuration = loaded.configuration.value_or(Configuration());
     if (!options.listen || options.listen->port == api_address(configuration).port) {
-      auto found = from_file(file, options);
-      return found ? std::move(*found) : ask_node(access_to(configuration, options));
+      auto found = from_file(file, options, cluster);
+      return found ? std::move(*found) : ask_node(access_to(configuration, options), cluster);
     }
   }
-  return options.group.urls.empty() ? Installation() : ask_node(options.group);
+  return options.group.urls.empty() ? Installation() : ask_node(options.group, cluster);
 }
 
 // One login is proof, since the file may lack the entries of clusters that have other accounts.
@@ -126,24 +131,48 @@ const InstanceSummary* Installation::find(const Cluster& cluster, const Instance
   return found == fleet.end() ? nullptr : &*found;
 }
 
-Result<Installation> find_installation(const Options& options) {
+Result<Installation> find_installation(const Options& options, std::string_view cluster) {
   if (!options.configuration.empty()) {
-    return from_file(options.configuration, options);
+    return from_file(options.configuration, options, cluster);
   }
   const auto earlier = earlier_configuration(options);
   const bool continues_group =
       !options.nodes.empty() && is_there(options.output / options.nodes.front().host / configuration_name);
-  auto installed = continues_group ? Installation() : on_this_host(options);
+  auto installed = continues_group ? Installation() : on_this_host(options, cluster);
   auto checked = installed.configuration ? check_is_current(installed, options) : Result<void>();
   if (!is_there(earlier) || (checked && installed.configuration && installed.node)) {
     return checked ? Result<Installation>(std::move(installed)) : checked.error();
   }
-  auto found = from_file(earlier, options);
+  auto found = from_file(earlier, options, cluster);
   if (!found) {
     return failure("{}; correct that, or choose another directory with --output", found.error().context);
   }
   checked = check_is_current(*found, options);
   return checked ? found : checked.error();
+}
+
+Result<void> check_may_change(const Installation& installation) {
+  const auto caller = installation.node ? blocking(installation.node->caller()) : installation.why_no_node;
+  const bool is_denied = caller ? !caller->may_change : caller.error().code == ControlErrc::access_denied;
+  if (!is_denied) {
+    return {};
+  }
+  return failure(
+      "the running orchestrator would refuse the commands: {}. Set ORCHESTRATOR_TOKEN to a valid token with the role "
+      "operator. Nothing was changed",
+      caller ? "this login may only read, or the node has ReadOnly set" : caller.error().message);
+}
+
+std::vector<std::string> find_other_settings(const Installation& installation) {
+  const auto running = installation.node ? blocking(installation.node->setting_checksums()) : installation.why_no_node;
+  std::vector<std::string> keys;
+  for (const auto& [key, checksum] :
+       running&& installation.configuration ? shared_settings(*installation.configuration) : SettingDigests()) {
+    if (const auto found = running->by_key.find(key); found != running->by_key.end() && found->second != checksum) {
+      keys.push_back(key);
+    }
+  }
+  return keys;
 }
 
 Configuration settings_for(const InstanceKey& server, const Configuration& configuration) {

@@ -21,8 +21,12 @@ struct Installation {
 };
 
 // A node never reveals a password, so the accounts come from a file, which the node's servers must confirm.
-// Errors: a file cannot be used, or is out of date.
-[[nodiscard]] Result<Installation> find_installation(const Options& options);
+// With `cluster`, a token for that cluster is enough. Errors: a file cannot be used, or is out of date.
+[[nodiscard]] Result<Installation> find_installation(const Options& options, std::string_view cluster = {});
+// Errors: a node answers, and refuses the credentials or allows them only to read.
+[[nodiscard]] Result<void> check_may_change(const Installation& installation);
+// The keys in which the running node differs from the file; none if it cannot be asked.
+[[nodiscard]] std::vector<std::string> find_other_settings(const Installation& installation);
 
 // With the entry of Servers that matches.
 [[nodiscard]] Configuration settings_for(const InstanceKey& server, const Configuration& configuration);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "setup/installation.hpp"
+#include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -25,8 +26,8 @@ Task end_protection(const Cluster& cluster, const Installation& installation) {
   return {.purpose =
               "End the protection. If the answer is not \"only watched\", also remove the cluster from the recovery "
               "filters and from Clusters, and reload.",
-          .command = "orchestrator-client unprotect " +
-                     topology::shell_word(known->cluster_alias.empty() ? known->cluster_name : known->cluster_alias)};
+          .command = topology::client_command(
+              "unprotect", known->cluster_alias.empty() ? known->cluster_name : known->cluster_alias)};
 }
 
 Task keep_master_writable(Cluster& cluster) {

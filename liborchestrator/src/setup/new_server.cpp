@@ -38,6 +38,12 @@ bool knows_position(const topology::Instance& server) {
          !server.executed_gtid_set.empty();
 }
 
+bool has_logged_own_transactions(const topology::Instance& server, const topology::Instance& master) {
+  const auto known = topology::MariadbGtidPosition::parse(master.gtid_binlog_state);
+  const auto both = topology::MariadbGtidPosition::parse(master.gtid_binlog_state + "," + server.gtid_binlog_state);
+  return !server.gtid_binlog_state.empty() && known && both && *both != *known;
+}
+
 Result<Filling> choose_position(const NewServer& server, const topology::Instance& master) {
   const auto& instance = server.instance;
   const auto name = instance.key.to_string();
@@ -61,6 +67,12 @@ Result<Filling> choose_position(const NewServer& server, const topology::Instanc
     return failure(
         "{} is not a backup of this cluster, or has been written to: its position {} has transactions that {} lacks",
         name, position->to_string(), master.key.to_string());
+  }
+  if (instance.version.is_mariadb() && has_logged_own_transactions(instance, master)) {
+    return failure(
+        "{} has logged transactions that {} lacks ({}), as when a dump is loaded. If they are only those of the "
+        "restore, run RESET MASTER there first",
+        name, master.key.to_string(), instance.gtid_binlog_state);
   }
   if (instance.version.is_mariadb() || instance.executed_gtid_set.empty()) {
     return Filling::stated_position;

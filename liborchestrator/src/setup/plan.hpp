@@ -37,6 +37,7 @@ struct Accounts {
 // Gives the new replication account to the replicas whose own is not the same on all servers.
 [[nodiscard]] Steps plan_channels(Cluster& cluster, const Options& options, const Accounts& accounts);
 
+[[nodiscard]] Result<void> check_clone_logins(Cluster& cluster, const Options& options);
 // With the new accounts, as a node will see the cluster. Prints its readiness.
 [[nodiscard]] Result<void> verify(Cluster& administered, const Options& options, const Accounts& accounts,
                                   const Print& print);

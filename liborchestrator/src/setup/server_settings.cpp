@@ -4,6 +4,7 @@
 
 #include "setup/plan.hpp"
 #include "topology/durability.hpp"
+#include "topology/rewind.hpp"
 #include "topology/supervisor/recommendations.hpp"
 #include "topology/text.hpp"
 
@@ -210,6 +211,27 @@ class SettingsPlanner {
     };
   }
 
+  // A replica with the format STATEMENT cannot follow a source that logs rows, and MySQL keeps its format while an
+  // applier runs (MySQL Reference Manual, "Setting The Binary Log Format"). Those servers get only the line.
+  void add_rewind_settings(const Instance& server) {
+    using enum ServerSetting::Effect;
+    const bool is_mariadb = server.version.is_mariadb();
+    const bool is_new = std::ranges::count(cluster_.servers(), server.key, &Instance::key) == 0;
+    if (options_.rebuild == Rebuild::off || topology::rewind_privileges(server.version).empty()) {
+      return;
+    }
+    const bool is_needed = is_new ? cluster_.master().binlog_format == "ROW" : options_.rebuild != Rebuild::manual;
+    const bool can_change =
+        is_mariadb && std::ranges::count(cluster_.servers(), "STATEMENT", &Instance::binlog_format) == 0;
+    if (is_mariadb || server.binlog_format != "ROW") {
+      add_setting(server, {"binlog_format", "ROW",
+                           is_needed && can_change && server.binlog_format != "ROW" ? at_once : at_next_start});
+    }
+    if (server.binlog_row_image != "FULL") {
+      add_setting(server, {"binlog_row_image", "FULL", at_next_start});
+    }
+  }
+
   Result<void> add_server(const Instance& server) {
     const auto settings = cluster_.settings(server.key);
     auto future = server;
@@ -236,6 +258,7 @@ class SettingsPlanner {
       // seen on 10.11.19). With GTIDs, a start deletes the relay log in any case.
       lines.push_back({"relay_log_recovery", "ON", ServerSetting::Effect::at_next_start});
     }
+    add_rewind_settings(server);
     if (&server != &cluster_.master() && !server.read_only) {
       plan_.steps.push_back(operation_step(cluster_, server.key, "set-read-only"));
     }
@@ -335,10 +358,11 @@ std::string describe_option_lines(const SettingsPlan& plan, const InstanceKey& s
                           restart);
   for (const auto& line : lines) {
     const auto variable = line.name.substr(line.name.starts_with(loose_prefix) ? loose_prefix.size() : 0);
-    const auto* const note = line.effect == ServerSetting::Effect::at_restart ? "  # needs a restart"
-                             : plan.set_at_runtime.at(server).contains(variable)
-                                 ? "  # unless the file has it; SET GLOBAL hides that"
-                                 : "";
+    const auto* const note =
+        line.effect == ServerSetting::Effect::at_restart    ? "  # needs a restart"
+        : plan.set_at_runtime.at(server).contains(variable) ? "  # unless the file has it; SET GLOBAL hides that"
+        : variable == "binlog_format" || variable == "binlog_row_image" ? "  # optional; rewinds need it"
+                                                                        : "";
     text += fmt::format("  {}={}{}\n", line.name, line.value, note);
   }
   return lines.empty() ? "" : text;

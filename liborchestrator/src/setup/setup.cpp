@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "setup/copies.hpp"
 #include "setup/files.hpp"
 #include "setup/work.hpp"
+#include "topology/remedy.hpp"
 #include "topology/rewind.hpp"
 #include "topology/text.hpp"
 
@@ -45,7 +47,7 @@ Result<void> check_options(const Options& options) {
 }
 
 std::string describe_servers(const Cluster& cluster, const Options& options) {
-  std::string text = "Cluster " + options.alias + ":\n";
+  std::string text = "Cluster " + log_text(options.alias) + ":\n";
   for (const auto& server : cluster.servers()) {
     const auto role = &server == &cluster.master() ? "master" : "replica of " + server.master_key().to_string();
     text += "  " + log_text(fmt::format("{}, {}, {}", server.key.to_string(), server.version.text, role)) + "\n";
@@ -72,20 +74,13 @@ std::string describe_clone_limits(Cluster& cluster) {
   return obstacle.empty() ? "" : ".\nA rebuild will be refused: " + obstacle;
 }
 
-std::string describe_rewind(Cluster& cluster) {
+std::string describe_rewind(const Cluster& cluster) {
   if (topology::rewind_privileges(cluster.master().version).empty()) {
     return {};
   }
-  std::string text =
-      "A rewind undoes extra transactions with BINLOG statements, so the topology account may read the binary logs and "
-      "change the rows of any table, including the grant tables (--rebuild off declines that).\n";
-  for (const auto& server : cluster.servers()) {
-    if (server.binlog_format != "ROW" || server.binlog_row_image != "FULL") {
-      text += fmt::format("Set binlog_format=ROW and binlog_row_image=FULL on {}, or it will need a copy instead.\n",
-                          log_text(server.key.to_string()));
-    }
-  }
-  return text;
+  return "A rewind undoes extra transactions with BINLOG statements, so the topology account may read the binary logs "
+         "and change the rows of any table, including the grant tables (--rebuild off declines that). It needs "
+         "binlog_format=ROW.\n";
 }
 
 std::string describe_rebuild(Cluster& cluster, const Options& options) {
@@ -97,7 +92,7 @@ std::string describe_rebuild(Cluster& cluster, const Options& options) {
           ? "A copy uses CLONE, so the topology account may copy all data and restart a server "
             "(--rebuild off declines that)"
       : cluster.master().version.is_mariadb()
-          ? "A copy uses mariadb-backup over SSH; orchestrator-rebuild-mariadb --help says what each host needs"
+          ? "A copy uses mariadb-backup over SSH; --apply prints the commands that prepare the hosts"
           : "These servers have no CLONE, so set RebuildProcesses";
   const auto* const when = options.rebuild == Rebuild::manual
                                ? "on request; the alternative is --rebuild auto"
@@ -172,6 +167,9 @@ class ProtectCluster final : public Plan::Work {
     enrollment_ = *found;
     settings_ = *settings;
     options.alias = found->alias;
+    if (done = check_automatic_copies(); !done) {
+      return done.error();
+    }
     if (found->way == Way::new_files || found->way == Way::entry) {
       files_ = (found->way == Way::entry ? plan_entry : plan_files)(cluster, options, *found, settings->durability);
     }
@@ -196,9 +194,12 @@ class ProtectCluster final : public Plan::Work {
     if (std::ranges::any_of(settings_.option_lines, [](const auto& each) { return !each.second.empty(); })) {
       print("\nAdd the lines above to the option files, and restart the replicas that need it.\n");
     }
+    if (options.rebuild != Rebuild::off && uses_ssh()) {
+      print(ssh_preparation());
+    }
     switch (enrollment_.way) {
       case Way::new_files:
-        print((files_.carried.empty() ? "" : keeping_state) + describe_next(options));
+        print((files_.carried.empty() ? "" : keeping_state) + files_.keys_to_set + describe_next(options));
         break;
       case Way::next_start:
         print("\nNext, start orchestrator.\n");
@@ -209,7 +210,7 @@ class ProtectCluster final : public Plan::Work {
         print(fmt::format(
             "\n{}Cluster {} is NOT protected until every node has this entry in its list Servers. Copy it from "
             "{}, then run:\n  orchestrator-client reload\n",
-            files_.configuration, options.alias, entry_file(options).string()));
+            files_.configuration, log_text(options.alias), entry_file(options).string()));
         break;
     }
     return {};
@@ -218,6 +219,39 @@ class ProtectCluster final : public Plan::Work {
  private:
   using Way = Enrollment::Way;
 
+  [[nodiscard]] bool uses_ssh() const {
+    const auto& configured = enrollment_.installation.configuration;
+    return cluster.master().version.is_mariadb() &&
+           (!configured || configured->hooks.rebuild.empty() || configured->hooks.copies_only_mariadb());
+  }
+
+  [[nodiscard]] std::string ssh_preparation() const {
+    std::vector<InstanceKey> servers;
+    std::ranges::transform(cluster.servers(), std::back_inserter(servers), &topology::Instance::key);
+    return describe_ssh_preparation(servers);
+  }
+
+  // Only a node that will protect the cluster can tell whether it reaches the hosts.
+  Result<void> check_automatic_copies() {
+    if (options.rebuild != Rebuild::automatic) {
+      return {};
+    }
+    auto installation = enrollment_.installation;
+    installation.node = enrollment_.way == Way::commands ? installation.node : nullptr;
+    const auto logins = check_clone_logins(cluster, options);
+    auto obstacle = logins ? "" : logins.error().context;
+    const bool can_copy =
+        cluster.master().version.is_mariadb() || uses_clone(cluster, options);  // or a hook may follow
+    for (auto replica = cluster.servers().begin() + 1;
+         can_copy && obstacle.empty() && replica != cluster.servers().end(); ++replica) {
+      obstacle = find_copy_obstacle(cluster, options, installation, cluster.master().key, replica->key);
+    }
+    return obstacle.empty()
+               ? Result<void>()
+               : failure("a rebuild would not work yet, which --rebuild auto needs: {}. Nothing was changed{}",
+                         obstacle, uses_ssh() ? ".\n" + ssh_preparation() : "");
+  }
+
   [[nodiscard]] std::string describe_enrollment() const {
     const auto& installation = enrollment_.installation;
     if (enrollment_.way == Way::new_files) {
@@ -225,7 +259,7 @@ class ProtectCluster final : public Plan::Work {
       for (const auto& path : files_.kept) {
         text += path + " exists and is left as it is; add what it lacks of the above.\n";
       }
-      return text;
+      return text + files_.keys_to_set;
     }
     const auto keys =
         installation.configuration ? describe_missing_keys(cluster, options, *installation.configuration) : "";
@@ -246,8 +280,8 @@ class ProtectCluster final : public Plan::Work {
           "{}, then run setup again",
           options.alias, log_text(done.error().message), enrollment_.installation.file.string());
     }
-    print(fmt::format("\nCluster {0} is protected now. See the result:\n  orchestrator-client status {0}\n",
-                      options.alias));
+    print(fmt::format("\nCluster {} is protected now. See the result:\n  {}\n", log_text(options.alias),
+                      log_text(topology::client_command("status", options.alias))));
     return {};
   }
 

@@ -70,10 +70,8 @@ Result<void> dry_run_on_replica(Cluster& cluster, const Options& options, topolo
 }
 
 Result<void> check_rebuild(Cluster& cluster, const Options& options) {
-  if (const auto excluded =
-          uses_clone(cluster, options) ? find_excluded_server(cluster, options.account_host) : std::nullopt) {
-    return failure("CLONE logs in from one server to another, and --account-host does not match {}",
-                   excluded->to_string());
+  if (auto allowed = check_clone_logins(cluster, options); !allowed) {
+    return allowed;
   }
   auto request = topology::operations::rebuild({}, topology::operations::RebuildMethod::copy);
   request.accept_data_loss = true;
@@ -98,15 +96,18 @@ Result<void> verify_return(Cluster& cluster, const Options& options, const Print
   } else if (rejoin) {
     print(copies ? "Dry runs of a rejoin and a rebuild have passed.\n" : "The dry run of a rejoin has passed.\n");
   }
-  if (copies && is_mariadb) {
-    print(
-        "Only a running node can check its SSH access for copies: orchestrator-client rebuild REPLICA --method copy "
-        "--dry-run\n");
-  }
   return {};
 }
 
 }  // namespace
+
+Result<void> check_clone_logins(Cluster& cluster, const Options& options) {
+  const auto excluded =
+      uses_clone(cluster, options) ? find_excluded_server(cluster, options.account_host) : std::nullopt;
+  return excluded ? failure("CLONE logs in from one server to another, and --account-host does not match {}",
+                            excluded->to_string())
+                  : Result<void>();
+}
 
 Result<void> verify(Cluster& administered, const Options& options, const Accounts& accounts, const Print& print) {
   auto done = await_logins(administered, accounts.topology);

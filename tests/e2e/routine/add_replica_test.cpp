@@ -37,6 +37,11 @@ struct GrowingCluster : e2e::Newcomer {
     return ran.output + ran.errors;
   }
 
+  [[nodiscard]] bool is_untouched() const {
+    return spare.query("SELECT 1 FROM mysql.user WHERE User = 'guard'").empty() &&
+           sandbox::replication_status(spare).empty();
+  }
+
   void check_is_member() {
     master.execute("UPDATE app.balance SET amount = amount + 1");
     REQUIRE(support::wait_until([&] { return sandbox::caught_up(spare, master); }, patience));
@@ -57,23 +62,31 @@ void check_empty_server(sandbox::Flavour flavour) {
   CHECK_THAT(user.add({"--apply"}), Contains("has data (the schema app)"));
   user.spare.execute("DROP DATABASE app");
   CHECK_THAT(user.add({}), Contains("is empty") && Contains("Nothing was changed"));
-  CHECK(user.spare.query("SELECT 1 FROM mysql.user WHERE User = 'guard'").empty());
+  CHECK(user.is_untouched());
   REQUIRE_THAT(user.add({"--apply"}), Contains("is a replica of shop") && Contains("copying the data of"));
   user.check_is_member();
 }
 
 void check_restored_server(sandbox::Flavour flavour) {
   GrowingCluster user(flavour);
+  user.master.execute("CREATE USER reports");
   const auto position =
       user.master.query(user.is_mysql ? "SELECT @@gtid_executed" : "SELECT @@gtid_binlog_pos").scalar();
-  for (const auto* statement :
-       {"SET sql_log_bin = 0", "CREATE TABLE app.balance SELECT 100 AS amount", "SET GLOBAL read_only = ON"}) {
-    user.spare.execute(statement);
-  }
-  user.master.execute("CREATE TABLE app.later (id INT)");
+  user.spare.execute("SET GLOBAL read_only = ON");
+  user.master.execute("CREATE TABLE app.later (balance INT)");
+  user.master.execute("CREATE USER later");
   CHECK_THAT(user.add({"--apply"}), Contains("add --position"));
-  CHECK(sandbox::replication_status(user.spare).empty());
-  REQUIRE_THAT(user.add({"--position", position, "--apply"}), Contains("is a replica of shop"));
+  const std::vector<std::string> at_position{"--position", position, "--apply"};
+  CHECK_THAT(user.add(at_position), Contains("has: account 'reports'@'%', table app.balance. Nothing was changed"));
+  if (user.is_mysql) user.spare.execute("SET sql_log_bin = 0");
+  user.spare.execute("CREATE TABLE app.balance SELECT 100 AS amount");
+  user.spare.execute("CREATE USER reports");
+  if (!user.is_mysql) {
+    CHECK_THAT(user.add(at_position), Contains("run RESET MASTER there first"));
+    user.spare.execute("RESET MASTER");
+  }
+  CHECK(user.is_untouched());
+  REQUIRE_THAT(user.add(at_position), Contains("is a replica of shop"));
   user.check_is_member();
   CHECK_FALSE(user.spare.query("SHOW TABLES FROM app LIKE 'later'").empty());
 }
@@ -82,6 +95,17 @@ void check_restored_server(sandbox::Flavour flavour) {
 
 TEST_CASE("add-replica fills an empty MariaDB server") {
   check_empty_server(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("add-replica changes nothing if the copy cannot run") {
+  GrowingCluster user(sandbox::Flavour::mariadb);
+  user.spare.execute("DROP DATABASE app");
+  std::ofstream(user.here + "/shell") << "echo Permission denied >&2; exit 255";
+  CHECK_THAT(user.add({"--apply"}), Contains("Permission denied") && Contains("ssh-keygen"));
+  CHECK(user.is_untouched());
+  CHECK(user.shows("clusters | wc -l", "1\n"));
+  const auto doctor = e2e::run({{e2e::program("orchestrator"), "doctor", "--config", user.installed}, {}});
+  CHECK_THAT(doctor.output, Contains("this node could not copy " + user.master.endpoint()));
 }
 
 TEST_CASE("add-replica fills an empty MySQL server", "[.][mysql]") {

@@ -89,6 +89,28 @@ TEST_CASE("setup uses the accounts of the running node in any directory") {
   CHECK(user.shows("status shop", "semi-sync  yes"));
 }
 
+TEST_CASE("setup changes no server unless the running node accepts its token") {
+  Newcomer user(sandbox::Flavour::mariadb);
+  user.protect();
+  auto keys = boost::json::parse(e2e::file_text(user.installed)).as_object();
+  keys["AuthenticationMethod"] = "basic";
+  keys["HTTPAuthUser"] = "dba";
+  keys["HTTPAuthPassword"] = "Secret-1";
+  std::ofstream(user.installed) << keys;
+  user.nodes.clear();
+  user.start_node(user.here + "/etc");
+  user.preamble += "ORCHESTRATOR_AUTH_USER=dba ORCHESTRATOR_AUTH_PASSWORD=Secret-1 ";
+  REQUIRE(user.shows("status shop", "semi-sync  yes"));
+
+  e2e::WatchedCluster blog({.servers = 2});
+  user.token = "orc_not_a_token";
+  const auto ran = user.administer(
+      {"setup", blog.servers[0].endpoint(), "--alias", "blog", "--output", user.here + "/other", "--apply"});
+  CHECK(ran.exit_status == 1);
+  CHECK_THAT(ran.errors, Contains("would refuse the commands"));
+  CHECK(blog.servers[0].query("SELECT 1 FROM mysql.user WHERE User = 'guard'").empty());
+}
+
 TEST_CASE("The protection of the first cluster can be weakened and ended like any other") {
   Newcomer user(sandbox::Flavour::mariadb);
   auto& master = user.cluster.servers[0];

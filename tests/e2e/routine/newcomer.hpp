@@ -34,8 +34,9 @@ struct Newcomer {
   [[nodiscard]] ProgramRun administer(std::vector<std::string> command) const {
     command.insert(command.begin(), program("orchestrator"));
     command.insert(command.end(), {"--login-file", here + "/login.cnf"});
-    return run(
-        {command, {{"ORCHESTRATOR_CONFIG_FILE", installed}, {"ORCHESTRATOR_API", api}}, std::chrono::seconds(180)});
+    return run({command,
+                {{"ORCHESTRATOR_CONFIG_FILE", installed}, {"ORCHESTRATOR_API", api}, {"ORCHESTRATOR_TOKEN", token}},
+                std::chrono::seconds(180)});
   }
 
   [[nodiscard]] ProgramRun run_setup(const std::vector<std::string>& more) {
@@ -98,6 +99,7 @@ struct Newcomer {
   std::string here = cluster.directory.path().string();
   std::string installed = here + "/etc/orchestrator.conf.json";
   std::string api;            // for administer()
+  std::string token;          // likewise
   std::string ssh = "false";  // the servers' addresses have no SSH server
   sandbox::PortLease port;
   std::string preamble = "ORCHESTRATOR_API=http://127.0.0.1:" + std::to_string(port.port()) + " ";

@@ -245,6 +245,12 @@ class NoOperations : public orchestrator::api::Operations {
       topology::InstanceKey) override {
     co_return topology::TransactionSet();
   }
+  boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey, topology::InstanceKey) override {
+    co_return topology::make_error(topology::Errc::unsupported, "this server keeps no members");
+  }
+  [[nodiscard]] std::optional<topology::ClusterId> cluster_joined_by(const topology::InstanceKey&) const override {
+    return std::nullopt;
+  }
   boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey>) override {
     co_return topology::make_error(topology::Errc::unsupported, "this server recovers nothing");
   }

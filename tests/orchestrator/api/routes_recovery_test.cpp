@@ -137,6 +137,16 @@ TEST_CASE("nothing is ordered when the order is not clear") {
         "dry-run must be true or false, not 'ture'; nothing was done");
 }
 
+TEST_CASE("only the routes of the Go program accept an unknown parameter") {
+  ApiFixture fixture;
+  for (const auto* path : {"protect/shop?durabilty=wait", "pause/shop?reason=x&duraton=1h", "unprotect/shop?x=1",
+                           "resume/shop?x=1", "drain?instances=db2:3306&duraton=1h", "reload-nodes?x=1"}) {
+    CAPTURE(path);
+    CHECK(value_of(fixture.get("/api/" + std::string(path)).body, "Message").starts_with("unknown parameter"));
+  }
+  CHECK(fixture.get("/api/disable-global-recoveries?x=1").status == 200);
+}
+
 TEST_CASE("looking whether a path is there recovers nothing") {
   ApiFixture fixture;
   CHECK(fixture.head("/api/recover/db1/3306").status == 200);

@@ -199,6 +199,7 @@ TEST_CASE("A secret comes from the environment or from a file") {
   };
   CHECK(password("${WEB}") == "from-variable");
   CHECK(password("${file:" + directory.write("secret", "from file\n").string() + "}") == "from file");
+  CHECK(password("${file:" + directory.write("marked", "\xEF\xBB\xBFmarked\r\n").string() + "}") == "marked");
   CHECK(password("${UNSET}") == "refused");
   CHECK(password("${file:" + (directory.path() / "none").string() + "}") == "refused");
 }

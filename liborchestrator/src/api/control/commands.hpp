@@ -59,6 +59,10 @@ AsyncCommand set_cluster_alias;
 AsyncCommand snapshot_topologies;
 ImmediateCommand reset_resolve_cache;
 
+// new_members.cpp
+AsyncCommand begin_joining;
+AsyncCommand check_copy;
+
 // pools.cpp
 ImmediateCommand submit_pool_instances;
 

@@ -70,12 +70,6 @@ std::optional<Reply> read_drained_servers(const Call& call, const RequestContext
 }
 
 std::optional<Reply> read_drain_options(const RequestContext& context, topology::supervisor::DrainOptions& options) {
-  constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss"});
-  constexpr auto texts =
-      std::to_array<std::string_view>({"allow", "instances", "dc", "owner", "duration", "timeout", "tag"});
-  if (auto error = unknown_parameter(context.request.query, flags, texts); !error.empty()) {
-    return Reply::invalid(std::move(error));
-  }
   for (const auto& [name, flag] : {std::pair("dry-run", &options.dry_run), std::pair("force", &options.force),
                                    std::pair("accept-data-loss", &options.accept_data_loss)}) {
     const auto given = is_set(context.request.query, name);

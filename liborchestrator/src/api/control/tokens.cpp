@@ -23,14 +23,8 @@ topology::Result<ApiToken> requested_token(const Call& call, const RequestContex
   const auto invalid = [](const std::string& text) {
     return topology::make_error(topology::Errc::invalid_argument, text);
   };
-  // A misspelled "clusters" or "duration" would give the token more rights than intended.
-  for (const auto& [name, value] : context.request.query) {
-    if (name != "name" && name != "role" && name != "clusters" && name != "duration") {
-      return invalid("unknown parameter " + name + "; expected name, role, clusters and duration");
-    }
-    if (name == "clusters" && value.empty()) {
-      return invalid("clusters is empty; leave it out for a token for all clusters");
-    }
+  if (context.request.query.contains("clusters") && query_value(context, "clusters").empty()) {
+    return invalid("clusters is empty; leave it out for a token for all clusters");
   }
   ApiToken token{.name = query_value(context, "name"),
                  .clusters = query_value(context, "clusters"),

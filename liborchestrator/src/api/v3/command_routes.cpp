@@ -77,6 +77,7 @@ std::vector<CommandRoute> action_routes() {
        control::ack_lost_protection,
        {},
        {"comment"}},
+      {"clusters/:clusterHint/begin-joining", "begin-joining", control::begin_joining, {}, {"server"}},
       {"clusters/:clusterHint/fail-over",
        "force-master-failover",
        control::recovery(force_master_failover),
@@ -242,14 +243,19 @@ std::string signature_of(const CommandRoute& route, http::Effect effect) {
 void add_command_routes(http::Router& router, const std::shared_ptr<const api::ApiServices>& services,
                         const std::string& base) {
   const api::RouteTable rules(router, services, base);
-  const auto add = [&](const CommandRoute& row, http::Access access, http::Effect effect, auto read_fields) {
+  const auto add = [&](const CommandRoute& row, http::Access access, http::Effect effect, auto read_fields,
+                       http::Answers answers = http::Answers::leader) {
     const http::AsyncHandler run = std::bind_front(run_command, row.command, services);
-    auto route = rules.checked(signature_of(row, effect), {base + std::string(row.pattern), access, effect, run});
+    auto route =
+        rules.checked(signature_of(row, effect), {base + std::string(row.pattern), access, effect, run, answers});
     // The fields are read first, so that the checks see the instances that the body names.
     route.handler = http::AsyncHandler(std::bind_front(read_fields, row, route.handler));
     router.add(std::move(route));
   };
   for (const auto& row : reading_routes()) add(row, http::Access::anyone, http::Effect::reads, with_query_fields);
+  // Each node has its own SSH key.
+  add({"instances/:host/:port/copy-check", "copy-check", control::check_copy}, http::Access::authorized,
+      http::Effect::reads, with_query_fields, http::Answers::here);
   for (const auto& row : action_routes()) add(row, http::Access::authorized, http::Effect::writes, with_body_fields);
 }
 

@@ -102,8 +102,10 @@ void add_login_routes(http::Router& router, const std::shared_ptr<const api::Api
   using http::Effect;
   const auto base = paths.url_prefix + "/api/v3/";
   // The leader decides who may act.
-  router.add(
-      {base + "caller", Access::identified, Effect::reads, http::SyncHandler(std::bind_front(caller, services))});
+  http::Route who{base + "caller", Access::identified, Effect::reads,
+                  http::SyncHandler(std::bind_front(caller, services))};
+  who.scope = http::Scope::node;
+  router.add(std::move(who));
   api::RouteTable routes(router, services, base);
   routes.add_async("login", Access::anyone, Effect::writes, std::bind_front(log_in, paths.transport));
   routes.add_async("logout", Access::anyone, Effect::writes, std::bind_front(log_out, paths.transport));

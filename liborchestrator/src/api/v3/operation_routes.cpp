@@ -2,6 +2,8 @@
 #include "api/v3/operation_routes.hpp"
 
 #include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <functional>
@@ -89,6 +91,19 @@ boost::asio::awaitable<void> probe_named_servers(api::Fleet& fleet, std::vector<
   }
 }
 
+// The leader keeps trying to rejoin an old master, also one that needs a rebuild. An attempt is short.
+boost::asio::awaitable<void> await_rejoin(const api::Operations& operations, topology::InstanceKey server) {
+  const auto is_rejoin = [&](const topology::supervisor::RunningOperation& each) {
+    return each.request.operation == "rejoin" && each.request.instance == server;
+  };
+  const auto executor = co_await boost::asio::this_coro::executor;
+  boost::asio::steady_timer timer(executor);
+  for (int checks = 100; checks > 0 && std::ranges::any_of(operations.running(), is_rejoin); --checks) {
+    timer.expires_after(std::chrono::milliseconds(50));
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  }
+}
+
 // Empty when the dry run that the caller has seen still applies.
 std::string reason_for_new_dry_run(const api::Call& call, const topology::operations::Request& request,
                                    const std::string& expected) {
@@ -141,6 +156,7 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
     co_return api::problem_of(422, api::Reply::rejected(order.error()));
   }
   if (order->mode == api::RunMode::dry_run || !expected.empty()) {
+    co_await await_rejoin(services.operations, order->request.instance);
     auto keys = named_servers(order->request);
     co_await probe_named_servers(services.fleet, std::move(keys));
   }
