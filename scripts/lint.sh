@@ -33,6 +33,15 @@ lint_shell() {
   (cd "$ROOT" && shellcheck --external-sources --exclude=SC2034,SC2317 "${scripts[@]}")
 }
 
+# Joins the lines "KIND FILE" whose files have the same compiler options and, except for tests, the same target. The
+# longest line comes first. A file that is not compiled is left out.
+group_checks() {
+  jq -Rnr --arg root "$ROOT/" --slurpfile commands "$ROOT/build-dev/compile_commands.json" '
+    ($commands[0] | map({key: (.file | ltrimstr($root)), value: (.command | sub(" -o tests/.*|[.]dir/.*"; ""))}) | from_entries) as $options
+    | [inputs | split(" ") | select(length == 2 and $options[.[1]])] | group_by([.[0], $options[.[1]]]) | sort_by(-length)[]
+    | [.[0][0], .[][1]] | join(" ")'
+}
+
 # lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Each is compiled alone, as in a project that
 # includes the sources, so this also finds a missing include that the unity build hides.
 lint_tidy() {
@@ -47,7 +56,7 @@ lint_tidy() {
   fi
   say "clang-tidy-19 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks") more"
   mkdir -p "$CACHE_DIR/tidy"
-  (cd "$ROOT" && xargs -r -n 2 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy" <<<"$checks")
+  (cd "$ROOT" && group_checks <<<"$checks" | xargs -r -L 1 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy")
 }
 
 # lint [--tidy [COMMIT]]
