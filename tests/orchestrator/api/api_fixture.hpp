@@ -325,6 +325,7 @@ class ApiFixture {
         [this] { return trouble; },
         {},
         {},
+        {},
         recoveries,
         readiness,
         *operations,
