@@ -4,14 +4,18 @@ add_library(orchestrator_boost STATIC asio.cpp asio_ssl.cpp beast.cpp)
 add_library(orchestrator::boost ALIAS orchestrator_boost)
 target_compile_features(orchestrator_boost PUBLIC cxx_std_20)
 set_target_properties(orchestrator_boost PROPERTIES EXPORT_NAME boost POSITION_INDEPENDENT_CODE ON)
-target_compile_definitions(orchestrator_boost PUBLIC
-  BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
+target_compile_definitions(orchestrator_boost PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION)
 target_link_libraries(orchestrator_boost PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
 if(ORCHESTRATOR_SANITIZE)
   target_compile_options(orchestrator_boost PRIVATE -fsanitize=${ORCHESTRATOR_SANITIZE} -fno-omit-frame-pointer)
   target_link_options(orchestrator_boost PUBLIC -fsanitize=${ORCHESTRATOR_SANITIZE})
 endif()
-install(TARGETS orchestrator_boost EXPORT orchestrator-targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+# The headers that the users of every library get.
+set(common_headers "${PROJECT_SOURCE_DIR}/libnet/include")
+target_sources(orchestrator_boost PUBLIC FILE_SET HEADERS BASE_DIRS "${common_headers}"
+  FILES "${common_headers}/orchestrator/blocking.hpp" "${common_headers}/orchestrator/version.hpp")
+install(TARGETS orchestrator_boost EXPORT orchestrator-targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}"
+  FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}")
 
 # A program that is built with another compiler compiles this file itself.
 set(source_dir "${CMAKE_INSTALL_DATADIR}/orchestrator")

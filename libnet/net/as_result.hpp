@@ -4,8 +4,10 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-namespace net {
+#include "net/namespace.hpp"
+
+namespace orchestrator::net {
 
 inline constexpr auto as_result = boost::asio::as_tuple(boost::asio::use_awaitable);
 
-}  // namespace net
+}  // namespace orchestrator::net

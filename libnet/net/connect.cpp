@@ -13,7 +13,7 @@
 
 #include "net/as_result.hpp"
 
-namespace net {
+namespace orchestrator::net {
 namespace {
 
 namespace asio = boost::asio;
@@ -158,4 +158,4 @@ void watch_for_vanished_host(tcp::socket& socket, milliseconds silence) {
   set_number(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, silence.count());
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

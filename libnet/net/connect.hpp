@@ -9,7 +9,7 @@
 
 #include "net/resolve.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 enum class ConnectStage { resolving, connecting, securing };
 
@@ -39,4 +39,4 @@ enum class IfNameIsGone {
 // connection is probed for that, so there it takes two seconds at least. Source: tcp(7).
 void watch_for_vanished_host(boost::asio::ip::tcp::socket& socket, std::chrono::milliseconds silence);
 
-}  // namespace net
+}  // namespace orchestrator::net

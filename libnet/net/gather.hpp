@@ -14,7 +14,7 @@
 #include "net/tasks.hpp"
 #include "net/wake_up.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 template <class Answer>
 struct GatherLimits {
@@ -71,4 +71,4 @@ boost::asio::awaitable<std::vector<std::optional<Answer>>> gather(Tasks tasks, c
   co_return all->answers;
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

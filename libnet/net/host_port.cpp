@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <charconv>
 
-namespace net {
+namespace orchestrator::net {
 namespace {
 
 struct Parts {
@@ -90,4 +90,4 @@ boost::system::result<HostPort, AddressError> parse_host_port(std::string_view t
   return parsed;
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

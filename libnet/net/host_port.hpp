@@ -8,7 +8,9 @@
 #include <string>
 #include <string_view>
 
-namespace net {
+#include "net/namespace.hpp"
+
+namespace orchestrator::net {
 
 struct HostPort {
   std::string host{};  // a name or an IP address, without brackets
@@ -41,4 +43,4 @@ struct AddressError {
 [[nodiscard]] boost::system::result<HostPort, AddressError> parse_host_port(std::string_view text,
                                                                             const HostPortRules& rules = {});
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -23,7 +23,7 @@
 
 #include "net/as_result.hpp"
 
-namespace net {
+namespace orchestrator::net {
 namespace {
 
 namespace asio = boost::asio;
@@ -298,4 +298,4 @@ void HttpConnection::close() noexcept {
   impl_->socket->close();
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

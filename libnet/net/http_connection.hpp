@@ -16,7 +16,7 @@
 #include "net/http_message.hpp"
 #include "net/tls.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 // How a server is reached.
 struct HttpServer {
@@ -88,4 +88,4 @@ class HttpConnection {
   const std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace net
+}  // namespace orchestrator::net

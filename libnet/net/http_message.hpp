@@ -6,7 +6,9 @@
 #include <string_view>
 #include <vector>
 
-namespace net {
+#include "net/namespace.hpp"
+
+namespace orchestrator::net {
 
 struct HttpField {
   std::string name;
@@ -36,4 +38,4 @@ struct HttpResponse {
   [[nodiscard]] const std::string* find(std::string_view name) const noexcept;
 };
 
-}  // namespace net
+}  // namespace orchestrator::net

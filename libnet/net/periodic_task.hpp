@@ -10,7 +10,7 @@
 #include "net/tasks.hpp"
 #include "net/wake_up.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 // Confined to the executor of `tasks`. It must live until tasks.join() has returned or the executor has stopped.
 // A round that has begun is finished, also after stop(). One that throws is reported, and the next follows as usual.
@@ -57,4 +57,4 @@ class PeriodicTask {
   bool is_stopped_ = false;
 };
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -22,7 +22,7 @@
 
 #include "net/as_result.hpp"
 
-namespace net {
+namespace orchestrator::net {
 namespace {
 
 namespace asio = boost::asio;
@@ -183,4 +183,4 @@ asio::awaitable<Resolved> resolve(HostPort where, Deadline deadline) {
   return system.resolve(std::move(where), deadline);
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -12,7 +12,7 @@
 
 #include "net/host_port.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 using Deadline = std::chrono::steady_clock::time_point;
 using Endpoints = std::vector<boost::asio::ip::tcp::endpoint>;
@@ -55,4 +55,4 @@ class Resolver {
 // Asks the system, one Resolver for the whole program.
 [[nodiscard]] boost::asio::awaitable<Resolved> resolve(HostPort where, Deadline deadline);
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -15,7 +15,7 @@
 
 #include "net/wake_up.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 namespace asio = boost::asio;
 
@@ -152,4 +152,4 @@ asio::awaitable<void> run_all(std::vector<asio::awaitable<void>> parts, Cancella
   }
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -12,7 +12,9 @@
 #include <utility>
 #include <vector>
 
-namespace net {
+#include "net/namespace.hpp"
+
+namespace orchestrator::net {
 
 struct TaskOwner {
   // Receives "NAME failed: CAUSE" for each exception that escapes a task. If it is empty, the exception is thrown from
@@ -93,4 +95,4 @@ enum class Cancellation {
 // has ended, and then throws the first exception of a part.
 boost::asio::awaitable<void> run_all(std::vector<boost::asio::awaitable<void>> parts, Cancellation cancellation);
 
-}  // namespace net
+}  // namespace orchestrator::net

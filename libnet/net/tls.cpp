@@ -9,7 +9,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/error.hpp>
 
-namespace net {
+namespace orchestrator::net {
 namespace {
 
 namespace asio = boost::asio;
@@ -138,4 +138,4 @@ bool is_certificate_refusal(const error_code& error) {
   }
 }
 
-}  // namespace net
+}  // namespace orchestrator::net

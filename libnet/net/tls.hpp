@@ -7,12 +7,14 @@
 #include <stdexcept>
 #include <string>
 
+#include "net/namespace.hpp"
+
 namespace boost::asio::ssl {
 class context;
 }
 struct ssl_st;  // OpenSSL's SSL
 
-namespace net {
+namespace orchestrator::net {
 
 // How the other side's certificate is looked at.
 enum class CertificateCheck {
@@ -57,4 +59,4 @@ struct TlsFileError {
 // handshake, instead of an answer.
 [[nodiscard]] bool is_certificate_refusal(const boost::system::error_code& error);
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -8,7 +8,7 @@
 
 #include "net/as_result.hpp"
 
-namespace net {
+namespace orchestrator::net {
 
 // One waiter at a time, all on one executor. A wake-up while nobody waits is kept for the next wait. A cancelled wait
 // ends early: check the condition again.
@@ -37,4 +37,4 @@ class WakeUp {
   bool is_set_ = false;
 };
 
-}  // namespace net
+}  // namespace orchestrator::net

@@ -8,7 +8,7 @@ use warnings;
 # that are joined by "|" share a layer and must not include each other. "." is the part's src folder, and "include"
 # stands for all its public headers. Of the parts that it uses, a library sees only the public headers.
 my %parts = (
-  libnet => {uses => '', layers => 'boost_compiled net'},
+  libnet => {uses => '', layers => 'include boost_compiled net'},
   libconsensus => {uses => 'libnet',
     layers => 'include . async|core|runtime|storage|wire memory|node|tcp simulated_disk|simulator node_simulator'},
   libkvstore => {uses => 'libnet', layers => 'include . http consul|etcd|kubernetes|zookeeper'},

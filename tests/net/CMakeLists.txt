@@ -1,6 +1,7 @@
 # The network parts that all libraries and programs share.
 orchestrator_add_test(net_test LABELS unit
   SOURCES
+    blocking_test.cpp
     connect_test.cpp
     host_port_test.cpp
     http_connection_test.cpp
