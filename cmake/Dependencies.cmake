@@ -14,7 +14,11 @@ endif()
 
 if(consensus IN_LIST ORCHESTRATOR_LIBRARIES)
   find_package(SQLite3 REQUIRED)
-  find_package(zstd REQUIRED CONFIG)
+  include(Zstd)
+  orchestrator_find_zstd()
+  if(NOT TARGET orchestrator::zstd)
+    message(FATAL_ERROR "consensus needs zstd (on Debian libzstd-dev); if it is installed, name its folder in CMAKE_PREFIX_PATH")
+  endif()
 endif()
 
 if(topology IN_LIST ORCHESTRATOR_LIBRARIES)

@@ -16,7 +16,7 @@ function(orchestrator_find_mysql_client wanted found error)
     # Both have a mysql.h, and Connector/C may be installed under Oracle's names: look for a header that only one has.
     if(client STREQUAL "mariadb")
       find_path(MARIADB_INCLUDE_DIR mariadb_version.h PATH_SUFFIXES mariadb mysql)
-      find_library(MARIADB_LIBRARY mariadb)
+      find_library(MARIADB_LIBRARY mariadb HINTS "${MARIADB_INCLUDE_DIR}/../../lib" PATH_SUFFIXES mariadb mysql)
       list(APPEND missing "MariaDB Connector/C (on Debian libmariadb-dev)")
     else()
       find_path(MYSQL_INCLUDE_DIR field_types.h PATH_SUFFIXES mysql)

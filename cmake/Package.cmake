@@ -30,7 +30,7 @@ configure_package_config_file(cmake/orchestrator-config.cmake.in
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config.cmake" INSTALL_DESTINATION "${package_dir}")
 write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config-version.cmake"
   COMPATIBILITY SameMajorVersion)
-install(FILES cmake/MysqlClient.cmake
+install(FILES cmake/MysqlClient.cmake cmake/Zstd.cmake
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config.cmake"
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config-version.cmake"
   DESTINATION "${package_dir}")

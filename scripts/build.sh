@@ -46,7 +46,7 @@ configure() {
   # A new warning of an untested compiler must not stop the build.
   [[ $DISTRIBUTION == bookworm ]] || options+=(-DORCHESTRATOR_WARNINGS_AS_ERRORS=OFF)
   # CMake also looks for optional packages, and reads this variable.
-  wanted="${options[*]} ${RAFT_CONFORMANCE_DIR:-} $(cat "$ROOT/CMakePresets.json" /var/lib/dpkg/status | cksum)"
+  wanted="${options[*]} ${RAFT_CONFORMANCE_DIR:-} $({ cat "$ROOT/CMakePresets.json" /var/lib/dpkg/status 2>/dev/null || true; } | cksum)"
   [[ -e $directory/build.ninja && $(cat "$directory/dev-options" 2>/dev/null) == "$wanted" ]] && return 0
   run_logged "$directory/dev-configure.log" cmake -S "$ROOT" --preset "$preset" "${fresh[@]}" "${options[@]}" ||
     die "the configuration failed; if something is missing: ./dev setup"

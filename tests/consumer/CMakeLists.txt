@@ -44,6 +44,10 @@ set_tests_properties(consumer_examples PROPERTIES LABELS "package;e2e" TIMEOUT 6
 orchestrator_add_long_test(consumer_examples_from_git ${run} git $<TARGET_FILE:examples_test> ${places} ${ORCHESTRATOR_SANITIZE})
 
 if(TARGET orchestrator AND TARGET orchestrator-client)
+  foreach(check IN ITEMS configure symbols)
+    add_test(NAME package_${check} COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${check}.sh" ${places})
+    set_tests_properties(package_${check} PROPERTIES LABELS package TIMEOUT 300)
+  endforeach()
   add_test(NAME package_components
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/package.sh"
       "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")

@@ -1,6 +1,8 @@
 // A configuration with errors changes nothing.
 #include "node/reloader.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <span>

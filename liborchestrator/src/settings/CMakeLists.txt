@@ -8,4 +8,4 @@ add_library(orchestrator_settings STATIC
 orchestrator_configure_part(orchestrator_settings)
 target_link_libraries(orchestrator_settings
   PUBLIC orchestrator_configuration orchestrator_group topology::supervisor
-  PRIVATE orchestrator_hooks orchestrator_logging fmt::fmt ZLIB::ZLIB zstd::libzstd_shared)
+  PRIVATE orchestrator_hooks orchestrator_logging fmt::fmt ZLIB::ZLIB orchestrator::zstd)

@@ -2,6 +2,7 @@
 #include "settings/recovery_policies.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>

@@ -1,0 +1,50 @@
+# Runs .ci/run on Debian 12, and attaches its packages to the release of a tag.
+name: CI
+on:
+  push:
+    branches: [main]
+    tags: ['v*']
+  pull_request:
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    container:
+      image: debian:12
+      # The tests create network namespaces and mounts, and keep their servers' data in /dev/shm.
+      options: --init --privileged --tmpfs /dev/shm:exec,size=8g
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # clang-tidy checks what has changed since an earlier commit
+          persist-credentials: false
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/orchestrator/tidy
+          key: build-${{ github.sha }}
+          restore-keys: build-
+      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: build/packages/*.deb
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: test
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes 'See CHANGELOG.md.' ./*.deb
+        env:
+          GH_TOKEN: ${{ github.token }}
