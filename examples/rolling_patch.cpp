@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <cstdlib>
 #include <iostream>
 #include <orchestrator/client.hpp>
 
@@ -19,9 +18,10 @@ static bool patch(char* program, topology::InstanceKey server) {
 
 int main(int argc, char** argv) try {
   using orchestrator::blocking;
-  if (argc != 4) throw std::runtime_error("usage: [ORCHESTRATOR_TOKEN=...] rolling_patch URLS CLUSTER PROGRAM");
-  const char* const token = std::getenv("ORCHESTRATOR_TOKEN");
-  const auto group = orchestrator::Client::create({.urls = argv[1], .token = token ? token : ""}).value();
+  if (argc != 4) throw std::runtime_error("usage: rolling_patch URLS CLUSTER PROGRAM");
+  auto access = orchestrator::ClientOptions::from_environment();  // as set by the file client.env of setup
+  access.urls = argv[1];
+  const auto group = orchestrator::Client::create(access).value();
 
   auto servers = blocking(group->health(argv[2])).value().at(0).members;  // the master is first
   std::ranges::reverse(servers);

@@ -1,15 +1,16 @@
 // Asks a running group for the plan of a takeover, and then for the takeover.
-#include <cstdlib>
 #include <iostream>
 #include <orchestrator/client.hpp>
 
 int main(int argc, char** argv) try {
-  const char* const token = std::getenv("ORCHESTRATOR_TOKEN");
-  if (argc != 5 || token == nullptr) {
-    std::cerr << "usage: ORCHESTRATOR_TOKEN=... take_over URLS CA_FILE MASTER SUCCESSOR\n";
+  if (argc != 5) {
+    std::cerr << "usage: take_over URLS CA_FILE MASTER SUCCESSOR\n";
     return 2;
   }
-  const auto group = orchestrator::Client::create({.urls = argv[1], .token = token, .ca_file = argv[2]}).value();
+  auto access = orchestrator::ClientOptions::from_environment();  // the token, or the user and password
+  access.urls = argv[1];
+  access.ca_file = argv[2];
+  const auto group = orchestrator::Client::create(access).value();
   const auto master = topology::parse_instance_key(argv[3]).value();
   const auto successor = topology::parse_instance_key(argv[4]).value();
   const topology::operations::Request takeover("graceful-master-takeover-auto", master, successor);
@@ -17,7 +18,8 @@ int main(int argc, char** argv) try {
   const auto plan = orchestrator::blocking(group->dry_run(takeover)).value();
   for (const auto& [server, text] : plan.statements) std::cout << server.to_string() << ": " << text << '\n';
 
-  const auto report = orchestrator::blocking(group->run(takeover)).value();
+  const auto show = [](const topology::recovery::StepReport& step) { std::cout << step.message << std::endl; };
+  const auto report = orchestrator::blocking(group->run(takeover, show)).value();
   std::cout << report.message << '\n';
   return report.end == topology::operations::End::done && report.errors.empty() ? 0 : 3;
 } catch (const std::exception& error) {

@@ -1,5 +1,4 @@
 // Prints a line whenever the master or the health of a cluster changes, also across elections.
-#include <cstdlib>
 #include <iostream>
 #include <map>
 #include <orchestrator/client.hpp>
@@ -8,16 +7,17 @@
 int main(int argc, char** argv) try {
   using namespace std::chrono_literals;
   using orchestrator::blocking;
-  if (argc != 2) throw std::runtime_error("usage: [ORCHESTRATOR_TOKEN=...] watch_clusters URLS");
-  const char* const token = std::getenv("ORCHESTRATOR_TOKEN");
-  const auto group = orchestrator::Client::create({.urls = argv[1], .token = token ? token : ""}).value();
+  if (argc != 2) throw std::runtime_error("usage: watch_clusters URLS");
+  auto access = orchestrator::ClientOptions::from_environment();  // as set by the file client.env of setup
+  access.urls = argv[1];
+  const auto group = orchestrator::Client::create(access).value();
 
   std::map<std::string, std::string> printed;
   for (std::string cursor;;) {
     const auto earliest_retry = std::chrono::steady_clock::now() + 1s;
     const auto changes = blocking(group->watch(cursor, 1min));
     const auto clusters = changes ? blocking(group->health()) : changes.error();
-    if (!clusters && clusters.error().is_retryable()) {  // the group has no leader
+    if (!clusters && clusters.error().is_retryable() && !cursor.empty()) {  // the group has lost its leader
       std::cerr << clusters.error() << '\n';
       std::this_thread::sleep_until(earliest_retry);
       continue;

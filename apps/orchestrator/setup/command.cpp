@@ -274,10 +274,7 @@ Result<void> read_access(Texts& texts, Options& options) {
   options.administrator = *login;
   options.configuration = texts.configuration;
   options.installed_configuration = default_configuration_files().paths.front();
-  options.group = {variable("ORCHESTRATOR_API"),       variable("ORCHESTRATOR_TOKEN"),
-                   variable("ORCHESTRATOR_AUTH_USER"), variable("ORCHESTRATOR_AUTH_PASSWORD"),
-                   variable("ORCHESTRATOR_CA_FILE"),   variable("ORCHESTRATOR_CERT_FILE"),
-                   variable("ORCHESTRATOR_KEY_FILE")};
+  options.group = ClientOptions::from_environment();
   return {};
 }
 

@@ -39,6 +39,7 @@ struct Error {
 
   // "context: meaning of the code", for people.
   [[nodiscard]] std::string message() const;
+  [[nodiscard]] std::error_code error_code() const noexcept { return code; }
   friend bool operator==(const Error&, const Error&) = default;
 };
 

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <concepts>
+#include <ostream>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -34,8 +36,14 @@ struct Error {
 
   // "context: meaning of the code", for people.
   [[nodiscard]] std::string message() const;
+  [[nodiscard]] std::error_code error_code() const noexcept { return code; }
   friend bool operator==(const Error&, const Error&) = default;
 };
+
+// Prints message(). It is a template, so that a program may keep an operator of its own.
+std::ostream& operator<<(std::ostream& out, const std::same_as<Error> auto& error) {
+  return out << error.message();
+}
 
 [[nodiscard]] inline Error make_error(Errc code, std::string context) {
   return {make_error_code(code), std::move(context)};
@@ -58,6 +66,12 @@ class [[nodiscard]] Result : public boost::system::result<T, Error> {
  public:
   using boost::system::result<T, Error>::result;
 };
+
+// Prints the error's message, or that there is none; the value need not be printable.
+template <class T>
+std::ostream& operator<<(std::ostream& out, const Result<T>& result) {
+  return result.has_value() ? out << "a value" : out << result.error();
+}
 
 }  // namespace kvstore
 

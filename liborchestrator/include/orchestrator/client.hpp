@@ -9,7 +9,15 @@
 
 namespace orchestrator {
 
+// How long a rebuild may take by default. It may copy all data, and the leader has limits of its own.
+inline constexpr std::chrono::weeks default_rebuild_timeout{1};
+
 struct ClientOptions {
+  // Reads the variables that the file client.env of `orchestrator setup` sets: ORCHESTRATOR_API, ORCHESTRATOR_TOKEN,
+  // ORCHESTRATOR_AUTH_USER, ORCHESTRATOR_AUTH_PASSWORD, ORCHESTRATOR_CA_FILE, ORCHESTRATOR_CERT_FILE and
+  // ORCHESTRATOR_KEY_FILE. The member of a variable that is not set stays empty.
+  [[nodiscard]] static ClientOptions from_environment();
+
   std::string urls{};   // of one node or several, separated by blanks or commas, as in ORCHESTRATOR_API
   std::string token{};  // an API token; replaces user and password
   std::string user{};   // for basic authentication
@@ -18,6 +26,7 @@ struct ClientOptions {
   std::string certificate_file{};  // PEM; for nodes with UseMutualTLS
   std::string key_file{};          // PEM, not encrypted; "" if it is in certificate_file
   // For a whole call, at most a year. The second is for operations and recoveries, which wait for servers and hooks.
+  // While it has its default, a rebuild gets default_rebuild_timeout.
   std::chrono::milliseconds timeout = std::chrono::seconds(30);
   std::chrono::milliseconds operation_timeout = std::chrono::minutes(10);
   unsigned concurrent_calls = 4;  // 1 to 256, each with a thread; further calls wait for their turn

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <concepts>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -40,7 +41,10 @@ struct ProtectOptions {
 // or one of its instances.
 //
 // Threads: any number may call at once. A call copies its arguments, starts when it is awaited, and resumes on the
-// caller's executor; the Control and that executor must exist until then. It cannot be canceled.
+// caller's executor; the Control and that executor must exist until then.
+//
+// Cancellation: Asio's terminal cancellation ends a call at once, with outcome_unknown if it changes something and
+// unavailable otherwise. The leader finishes what it has begun.
 //
 // Errors of every call: invalid_argument, access_denied, and unavailable after up to 5 s without a leader. Of every
 // call that changes something: outcome_unknown; such a request is never sent twice. Further errors are listed below.
@@ -49,6 +53,7 @@ class Control {
   template <class T>
   using Pending = boost::asio::awaitable<ControlResult<T>>;
   using Key = topology::MemberKey;  // an InstanceKey, or {"db1", 3306}
+  using OnStep = std::function<void(const topology::recovery::StepReport&)>;
 
   Control(const Control&) = delete;
   Control& operator=(const Control&) = delete;
@@ -86,9 +91,13 @@ class Control {
 
   // There is a Report only if the operation took effect; Report::errors and Report::replicas list the parts that
   // failed. Its members for the supervisor's own use are not filled in. A takeover is refused unless Request::instance
-  // is the master. Request::selects and Request::is_wanted must be empty.
+  // is the master. Request::selects, is_wanted, donor and unacknowledged must be empty.
   // Errors: not_found, refused, failed (and undone).
   Pending<topology::operations::Report> run(const topology::operations::Request& request);
+  // The same, and passes each step to the callback, within half a second and on the caller's executor. The callback
+  // must not throw, and Request::tag must be empty or unique. Steps are seen early only if
+  // ClientOptions::concurrent_calls leaves room for a second call.
+  Pending<topology::operations::Report> run(const topology::operations::Request& request, OnStep on_step);
   // The same on a model; changes nothing.
   Pending<topology::operations::Report> dry_run(const topology::operations::Request& request);
   // The same for an action of ClusterHealth. One that changes no server, such as resume or forget, has nothing to check
@@ -212,6 +221,7 @@ class Control {
 };
 
 // Runs a call to its end on this thread, for a program without an event loop: blocking(control.topology()).
+// orchestrator/blocking.hpp has the form for the other libraries.
 template <class T>
 ControlResult<T> blocking(boost::asio::awaitable<ControlResult<T>> call) {
   boost::asio::io_context loop;

@@ -6,9 +6,11 @@
 #include <cstddef>
 #include <memory>
 #include <ostream>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 namespace topology::operations {
@@ -37,6 +39,31 @@ inline constexpr auto control_error_names = std::to_array<std::string_view>(
   return control_error_names.at(static_cast<std::size_t>(code));
 }
 
+[[nodiscard]] constexpr std::string_view to_string(ControlErrc code) {
+  return name_of(code);
+}
+
+// The category of an enumeration that starts at 0. Its codes start at 1, because std::error_code takes 0 for success.
+class NamedErrorCategory final : public std::error_category {
+ public:
+  NamedErrorCategory(const char* name, std::span<const std::string_view> messages) : name_(name), messages_(messages) {}
+
+  [[nodiscard]] const char* name() const noexcept override { return name_; }
+  [[nodiscard]] std::string message(int value) const override {
+    const auto index = static_cast<std::size_t>(value) - 1;
+    return std::string(index < messages_.size() ? messages_[index] : "unknown error");
+  }
+
+ private:
+  const char* name_;
+  std::span<const std::string_view> messages_;
+};
+
+[[nodiscard]] inline std::error_code make_error_code(ControlErrc code) noexcept {
+  static const NamedErrorCategory category("orchestrator.control", control_error_names);
+  return {static_cast<int>(code) + 1, category};
+}
+
 struct ControlError {
   ControlErrc code = ControlErrc::failed;
   std::string message{};             // never contains a secret
@@ -48,6 +75,9 @@ struct ControlError {
 
   [[nodiscard]] bool is_retryable() const noexcept { return code == ControlErrc::unavailable; }
   [[nodiscard]] bool is_outcome_unknown() const noexcept { return code == ControlErrc::outcome_unknown; }
+  [[nodiscard]] std::error_code error_code() const noexcept { return make_error_code(code); }
+  friend bool is_retryable(const ControlError& error) noexcept { return error.is_retryable(); }
+  friend bool is_outcome_unknown(const ControlError& error) noexcept { return error.is_outcome_unknown(); }
 
   friend std::ostream& operator<<(std::ostream& out, const ControlError& error) {
     return out << name_of(error.code) << ": " << error.message;
@@ -70,3 +100,6 @@ class [[nodiscard]] ControlResult : public boost::system::result<T, ControlError
 };
 
 }  // namespace orchestrator
+
+template <>
+struct std::is_error_code_enum<orchestrator::ControlErrc> : std::true_type {};

@@ -82,5 +82,11 @@ inline constexpr auto health_answer_names = std::to_array<std::string_view>({"un
 [[nodiscard]] constexpr std::string_view name_of(ClusterHealth::Answer answer) {
   return health_answer_names.at(static_cast<std::size_t>(answer));
 }
+[[nodiscard]] constexpr std::string_view to_string(ClusterHealth::Level level) {
+  return name_of(level);
+}
+[[nodiscard]] constexpr std::string_view to_string(ClusterHealth::Answer answer) {
+  return name_of(answer);
+}
 
 }  // namespace orchestrator

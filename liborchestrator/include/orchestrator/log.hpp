@@ -29,6 +29,9 @@ using LogSink = std::function<void(const LogEntry&)>;
 
 // "info", "warning", "error" or "critical".
 [[nodiscard]] std::string_view name_of(LogLevel level);
+[[nodiscard]] inline std::string_view to_string(LogLevel level) {
+  return name_of(level);
+}
 
 // One JSON object without a line break: ts (RFC 3339, UTC), level, msg, node, and the members that are not empty.
 [[nodiscard]] std::string to_json(const LogEntry& entry, std::string_view node,

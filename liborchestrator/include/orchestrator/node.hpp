@@ -1,12 +1,17 @@
 // A whole orchestrator node inside your program.
 #pragma once
 
+#include <array>
 #include <boost/system/result.hpp>
+#include <concepts>
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <ostream>
 #include <stdexcept>
 #include <string>
+#include <string_view>
+#include <system_error>
 #include <vector>
 
 #include "kvstore/kv_store.hpp"
@@ -24,15 +29,31 @@ enum class NodeErrc {
   failed,            // the node has stopped by itself; start a new one
 };
 
+[[nodiscard]] inline std::error_code make_error_code(NodeErrc code) noexcept {
+  static constexpr auto names =
+      std::to_array<std::string_view>({"invalid-argument", "unavailable", "cannot-start", "failed"});
+  static const NamedErrorCategory category("orchestrator.node", names);
+  return {static_cast<int>(code) + 1, category};
+}
+
 struct NodeError {
   NodeErrc code = NodeErrc::failed;
   std::string message{};
+
+  [[nodiscard]] std::error_code error_code() const noexcept { return make_error_code(code); }
+  friend bool is_retryable(const NodeError& error) noexcept { return error.code == NodeErrc::unavailable; }
+  friend bool is_outcome_unknown(const NodeError&) noexcept { return false; }
 
   // Makes NodeResult::value() throw std::runtime_error.
   [[noreturn]] friend void throw_exception_from_error(const NodeError& error, const boost::source_location&) {
     throw std::runtime_error(error.message);
   }
 };
+
+// It is a template, so that a program may keep an operator of its own.
+std::ostream& operator<<(std::ostream& out, const std::same_as<NodeError> auto& error) {
+  return out << error.message;
+}
 
 template <class T>
 using NodeResult = boost::system::result<T, NodeError>;
@@ -127,3 +148,6 @@ class Node {
 };
 
 }  // namespace orchestrator
+
+template <>
+struct std::is_error_code_enum<orchestrator::NodeErrc> : std::true_type {};

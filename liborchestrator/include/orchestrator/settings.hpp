@@ -2,11 +2,14 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <concepts>
 #include <filesystem>
 #include <memory>
+#include <ostream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "orchestrator/diagnostic.hpp"
@@ -21,12 +24,22 @@ struct SettingsError {
 
   // The errors, on one line.
   [[nodiscard]] std::string message() const;
+  [[nodiscard]] static std::error_code error_code() noexcept {
+    return std::make_error_code(std::errc::invalid_argument);
+  }
+  friend bool is_retryable(const SettingsError&) noexcept { return false; }
+  friend bool is_outcome_unknown(const SettingsError&) noexcept { return false; }
 
   // Makes SettingsResult::value() throw std::runtime_error.
   [[noreturn]] friend void throw_exception_from_error(const SettingsError& error, const boost::source_location&) {
     throw std::runtime_error(error.message());
   }
 };
+
+// Prints message(). It is a template, so that a program may keep an operator of its own.
+std::ostream& operator<<(std::ostream& out, const std::same_as<SettingsError> auto& error) {
+  return out << error.message();
+}
 
 class Settings;
 struct SettingsData;

@@ -41,6 +41,14 @@ void write_statements(JsonWriter& out, const std::vector<topology::operations::S
   out.end_array().key("Tree").text(tree);
 }
 
+// The code is a topology::Errc, or 0 for no error. An error of a store or a hook may have another category.
+void write_error(JsonWriter& out, const topology::Error& error) {
+  const bool is_known = !error.code || error.code.category() == topology::error_category();
+  out.begin_object().key("Code").number(is_known ? error.code.value() : static_cast<int>(topology::Errc::query_failed));
+  out.key("Context").text(error.context).key("Number").number(static_cast<std::int64_t>(error.number));
+  out.key("Refusal").text(error.refusal).end_object();
+}
+
 void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
   out.begin_object().key("Outcome").text(to_string(outcome.end)).key("FailedKey");
   write_optional_key(out, failed);
@@ -87,11 +95,16 @@ std::string report_json(const topology::operations::Request& request, const topo
   for (const auto& replica : report.replicas) {
     write_key(out.begin_object().key("Key"), replica.key);
     write_key(out.key("MasterKey"), replica.source);
-    out.key("Method").text(replica.method).key("Error").text(replica.error).end_object();
+    out.key("Method").text(replica.method).key("Error").text(replica.error);
+    out.key("IsConnected").boolean(replica.is_connected).end_object();
   }
   out.end_array();
   out.key("Lines").texts(report.lines).key("Warnings").texts(report.warnings).key("Errors").texts(report.errors);
-  out.key("IsPromoted").boolean(report.is_promoted);
+  out.key("IsPromoted").boolean(report.is_promoted).key("RefusalKind").text(to_string(report.refusal_kind));
+  write_error(out.key("Cause"), report.error);
+  out.key("ExtraTransactions").number(static_cast<std::int64_t>(report.extra_transactions));
+  out.key("SavedTo").text(report.saved_to).key("RebuildMethod").text(to_string(report.method));
+  out.key("LosesData").boolean(report.loses_data);
   write_steps(out, report.steps);
   write_statements(out, report.statements, report.tree);
   return out.end_object().take();

@@ -3,6 +3,7 @@
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <cstdlib>
 #include <exception>
 
 #include "client/exchange.hpp"
@@ -18,15 +19,21 @@ struct Client::Impl {
         http(std::move(transport)),
         threads(options.concurrent_calls) {}
 
-  client::HttpOutcome ask(const client::ControlRequest& request, client::HttpClient::Clock::time_point deadline) {
+  [[nodiscard]] std::chrono::milliseconds timeout_of(const client::ControlRequest& request) const {
+    if (request.is_rebuild && operation_timeout == ClientOptions().operation_timeout) return default_rebuild_timeout;
+    return request.takes_long ? operation_timeout : timeout;
+  }
+
+  client::HttpOutcome ask(const client::Exchange& call, client::HttpClient::Clock::time_point deadline) {
     if (client::HttpClient::Clock::now() >= deadline) return client::HttpFailure{"timed out waiting for other calls"};
-    const auto make_request = [&](const client::Endpoint& leader) {
-      return client::HttpRequest{leader, request.path_below_api(), request.body};
+    const auto& request = call.request;
+    const auto ask_with = [&](client::WithoutLeader fallback) {
+      return client::ask_leader(http, endpoints, {deadline, fallback, call.stop}, [&](const client::Endpoint& leader) {
+        return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop};
+      });
     };
-    auto asked = client::ask_leader(http, endpoints, {deadline, client::WithoutLeader::denying_node}, make_request);
-    if (!asked && !request.needs_leader) {
-      asked = client::ask_leader(http, endpoints, {deadline, client::WithoutLeader::any_node}, make_request);
-    }
+    auto asked = ask_with(client::WithoutLeader::denying_node);
+    if (!asked && !request.needs_leader) asked = ask_with(client::WithoutLeader::any_node);
     if (!asked) return client::HttpFailure{asked.error().message};
     if (auto* const failure = std::get_if<client::HttpFailure>(&asked->outcome)) {
       failure->reason.insert(0, display(asked->leader) + ": ");
@@ -40,6 +47,20 @@ struct Client::Impl {
   client::HttpClient http;
   boost::asio::thread_pool threads;
 };
+
+ClientOptions ClientOptions::from_environment() {
+  const auto variable = [](const char* name) {
+    const char* const value = std::getenv(name);
+    return std::string(value == nullptr ? "" : value);
+  };
+  return {.urls = variable("ORCHESTRATOR_API"),
+          .token = variable("ORCHESTRATOR_TOKEN"),
+          .user = variable("ORCHESTRATOR_AUTH_USER"),
+          .password = variable("ORCHESTRATOR_AUTH_PASSWORD"),
+          .ca_file = variable("ORCHESTRATOR_CA_FILE"),
+          .certificate_file = variable("ORCHESTRATOR_CERT_FILE"),
+          .key_file = variable("ORCHESTRATOR_KEY_FILE")};
+}
 
 ControlResult<std::unique_ptr<Client>> Client::create(const ClientOptions& options) {
   const auto invalid = [](std::string message) {
@@ -71,11 +92,10 @@ Client::~Client() {
 }
 
 void Client::send(std::shared_ptr<client::Exchange> exchange) {
-  const auto deadline =
-      client::HttpClient::Clock::now() + (exchange->request.takes_long ? impl_->operation_timeout : impl_->timeout);
+  const auto deadline = client::HttpClient::Clock::now() + impl_->timeout_of(exchange->request);
   boost::asio::post(impl_->threads, [&impl = *impl_, exchange = std::move(exchange), deadline] {
     try {
-      exchange->outcome = impl.ask(exchange->request, deadline);
+      exchange->outcome = impl.ask(*exchange, deadline);
     } catch (const std::exception& error) {  // no file descriptor is left, for one
       exchange->outcome = client::HttpFailure{error.what(), client::Delivery::maybe_sent};
     }

@@ -79,6 +79,8 @@ Prepared operation_request(const operations::Request& request, bool is_dry_run) 
   // Without its filter, the operation would move more replicas than the caller wants.
   if (request.selects || request.is_wanted)
     return bad_argument("Request::selects and Request::is_wanted cannot be sent to the leader");
+  if (request.donor || request.unacknowledged)
+    return bad_argument("Request::donor and Request::unacknowledged cannot be sent; the leader determines both");
   json::object body;
   if (row->kind == operations::Kind::takeover) body["expectedMaster"] = request.instance.to_string();
   if (!request.value.empty()) body["value"] = request.value;
@@ -88,6 +90,7 @@ Prepared operation_request(const operations::Request& request, bool is_dry_run) 
   if (request.destination) path += segments_of(*request.destination);
   auto prepared = long_action(std::move(path), std::move(body), request, is_dry_run);
   prepared.changes = prepared.changes && row->changes_servers();
+  prepared.is_rebuild = row->name == "rebuild";
   return prepared;
 }
 

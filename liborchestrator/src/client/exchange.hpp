@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <stop_token>
 #include <string>
 #include <utility>
 
@@ -21,6 +22,7 @@ struct ControlRequest {
   Api api = Api::v3;
   Form form = Form::list;
   bool needs_leader = true;
+  bool is_rebuild = false;
 
   [[nodiscard]] std::string path_below_api() const { return api == Api::v3 ? "v3/" + path : path; }
 };
@@ -31,13 +33,14 @@ class Exchange {
  public:
   [[nodiscard]] static boost::asio::awaitable<HttpOutcome> run(Control& control, const ControlRequest& request);
 
-  Exchange(ControlRequest asked, std::function<void(HttpOutcome)> resume)
-      : request(std::move(asked)), resume_(std::move(resume)) {}
+  Exchange(ControlRequest asked, std::stop_token canceled, std::function<void(HttpOutcome)> resume)
+      : request(std::move(asked)), stop(std::move(canceled)), resume_(std::move(resume)) {}
   Exchange(const Exchange&) = delete;
   Exchange& operator=(const Exchange&) = delete;
   ~Exchange() { resume_(std::move(outcome)); }
 
   const ControlRequest request;
+  const std::stop_token stop;  // is set when the caller has canceled the call and no longer waits
   HttpOutcome outcome = HttpFailure{"the call was interrupted", Delivery::maybe_sent};
 
  private:

@@ -70,7 +70,7 @@ HttpFailure failure_of(const net::ConnectError& error, const std::string& host) 
     case Stage::securing:
       break;
   }
-  if (error.is_timeout()) return {"TLS: the handshake took too long", Delivery::not_sent};
+  if (error.is_timeout()) return {.reason = "TLS: the handshake took too long", .may_pass = true, .is_slow = true};
   const std::string& problem = error.certificate_problem;
   if (problem.empty()) return {"TLS: " + why, Delivery::not_sent};
   return {.reason = "TLS: " + why + " (" + problem + ")", .mismatch = TlsMismatch::untrusted_certificate};
@@ -119,7 +119,9 @@ asio::awaitable<void> exchange(Attempt& attempt, net::Deadline connect_deadline,
     attempt.outcome = HttpAnswer{static_cast<int>(answer->status), std::move(answer->reason), std::move(answer->body)};
     co_return;
   }
-  attempt.outcome = HttpFailure{reason_of(answer.error()), Delivery::maybe_sent};
+  attempt.outcome = HttpFailure{.reason = reason_of(answer.error()),
+                                .delivery = Delivery::maybe_sent,
+                                .is_slow = answer.error().cause == Cause::timed_out};
   if (attempt.server.tls || answer.error().cause == Cause::timed_out) co_return;
   // A node with UseSSL closes a plain connection without an answer.
   const bool is_secured = co_await accepts_tls(attempt.server, deadline);
@@ -178,6 +180,8 @@ struct HttpClient::State {
       };
       asio::co_spawn(loop, exchange(attempt, connect_deadline, deadline), finished);
     }
+    const std::stop_callback on_stop(requests.empty() ? std::stop_token() : requests.front().stop,
+                                     [&loop] { loop.stop(); });
     loop.run();
     std::vector<HttpOutcome> outcomes;
     for (Attempt& attempt : attempts) outcomes.push_back(std::move(attempt.outcome));

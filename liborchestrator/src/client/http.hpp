@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <variant>
 #include <vector>
@@ -42,8 +43,9 @@ struct HttpAnswer {
 
 struct HttpRequest {
   Endpoint endpoint;
-  std::string path;    // below the endpoint's base path, encoded, without a leading slash
-  std::string body{};  // JSON of a POST; "" for a GET
+  std::string path;        // below the endpoint's base path, encoded, without a leading slash
+  std::string body{};      // JSON of a POST; "" for a GET
+  std::stop_token stop{};  // abandons it, and the other requests of its race
 };
 
 // Whether the server may have acted on a request that got no answer.
@@ -58,6 +60,7 @@ struct HttpFailure {
   // Another attempt may succeed: the connection was refused, reset or not possible just now.
   bool may_pass = false;
   TlsMismatch mismatch = TlsMismatch::none;
+  bool is_slow = false;  // the deadline passed after the server had accepted the connection
 };
 
 using HttpOutcome = std::variant<HttpFailure, HttpAnswer>;

@@ -51,32 +51,51 @@ std::string reason_of(const HttpOutcome& outcome) {
   return std::to_string(answer.status) + " " + answer.reason;
 }
 
-}  // namespace
+bool is_slow(const HttpOutcome& outcome) {
+  const auto* failure = std::get_if<HttpFailure>(&outcome);
+  return failure != nullptr && failure->is_slow;
+}
 
-Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, LeaderSearch search) {
-  const auto [deadline, fallback] = search;
-  if (endpoints.size() == 1) return endpoints.front();
+bool may_be_distant(const std::vector<HttpOutcome>& outcomes) {
+  return std::ranges::none_of(outcomes, grants_access) && std::ranges::any_of(outcomes, is_slow);
+}
+
+struct FoundNode {
+  Endpoint endpoint;
+  HttpClient::Clock::duration check_time = check_limit;
+};
+
+Result<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search) {
+  const auto& [deadline, fallback, stop] = search;
+  if (endpoints.size() == 1) return FoundNode{endpoints.front()};
   // The fallback needs time for its own request after the last round of checks.
   const auto give_up = std::min(fallback != WithoutLeader::any_node ? deadline : deadline - 3 * check_limit,
                                 HttpClient::Clock::now() + election_limit);
   std::vector<HttpOutcome> outcomes;
+  HttpClient::Clock::duration limit = check_limit;
   for (;;) {
     for (const char* check : {"leader-check", "routed-leader-check"}) {
+      const auto begun = HttpClient::Clock::now();
+      if (begun >= deadline && !outcomes.empty()) break;
       std::vector<HttpRequest> requests;
-      for (const Endpoint& endpoint : endpoints) requests.push_back({endpoint, check});
-      outcomes = http.race(requests, std::min(deadline, HttpClient::Clock::now() + check_limit), is_ok);
+      for (const Endpoint& endpoint : endpoints) requests.push_back({endpoint, check, "", stop});
+      outcomes = http.race(requests, std::min(deadline, begun + limit), is_ok);
       const auto leader = std::find_if(outcomes.begin(), outcomes.end(), says_leader);
-      if (leader != outcomes.end()) return endpoints[static_cast<std::size_t>(leader - outcomes.begin())];
+      if (leader != outcomes.end()) {
+        return FoundNode{endpoints[static_cast<std::size_t>(leader - outcomes.begin())],
+                         HttpClient::Clock::now() - begun};
+      }
+      if (may_be_distant(outcomes)) limit *= 2;
     }
     const bool some_answer = std::ranges::any_of(outcomes, grants_access);
     const auto denial = std::ranges::find_if(outcomes, denies_access);
     if (!some_answer && denial != outcomes.end()) {
       const Endpoint& denying = endpoints[static_cast<std::size_t>(denial - outcomes.begin())];
-      if (fallback != WithoutLeader::fail) return denying;
+      if (fallback != WithoutLeader::fail) return FoundNode{denying};
       return Failure{"Cannot access orchestrator at " + display(denying) + ": " + reason_of(*denial)};
     }
     const auto next = HttpClient::Clock::now() + election_pause;
-    if (!some_answer || next >= give_up) break;
+    if (may_be_distant(outcomes) ? next >= deadline : !some_answer || next >= give_up) break;
     std::this_thread::sleep_until(next);
   }
   const auto node = std::ranges::find_if(outcomes, [](const HttpOutcome& outcome) {
@@ -84,7 +103,7 @@ Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endp
     return answer != nullptr && (answer->status == 404 || answer->status == 503);
   });
   if (node != outcomes.end() && fallback == WithoutLeader::any_node) {
-    return endpoints[static_cast<std::size_t>(node - outcomes.begin())];
+    return FoundNode{endpoints[static_cast<std::size_t>(node - outcomes.begin())]};
   }
   const char* const hint = node == outcomes.end() ? "" : "; if orchestrator has no leader, raft-status shows why";
   std::string names;
@@ -96,19 +115,28 @@ Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endp
   return Failure{"Cannot determine leader from " + names + " (" + reasons + ")" + hint};
 }
 
-Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, LeaderSearch search,
+}  // namespace
+
+Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search) {
+  const auto found = search_leader(http, endpoints, search);
+  if (!found) return found.error();
+  return found->endpoint;
+}
+
+Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search,
                                  const std::function<HttpRequest(const Endpoint&)>& make_request) {
   const auto give_up = std::min(search.deadline, HttpClient::Clock::now() + election_limit);
-  // Where there are others, one that goes away is not waited for.
-  const auto connect_timeout = endpoints.size() > 1 ? connect_limit_of_many : connect_limit;
   for (;;) {
-    const auto leader = find_leader(http, endpoints, search);
+    const auto leader = search_leader(http, endpoints, search);
     if (!leader) return leader.error();
-    const auto request = make_request(*leader);
+    // Where there are others, one that goes away is not waited for. Its check has shown how long connecting takes.
+    const HttpClient::Clock::duration connect_timeout =
+        endpoints.size() > 1 ? connect_limit_of_many + 2 * leader->check_time : connect_limit;
+    const auto request = make_request(leader->endpoint);
     auto outcome = http.send(request, HttpClient::Clock::now() + connect_timeout, search.deadline);
     const auto next = HttpClient::Clock::now() + election_pause;
     const bool again = says_ask_again(request, outcome) || (endpoints.size() > 1 && is_not_reached(outcome));
-    if (!again || next >= give_up) return LeaderOutcome{*leader, std::move(outcome)};
+    if (!again || next >= give_up) return LeaderOutcome{leader->endpoint, std::move(outcome)};
     std::this_thread::sleep_until(next);
   }
 }

@@ -21,13 +21,15 @@ enum class WithoutLeader { fail, any_node, denying_node };
 struct LeaderSearch {
   HttpClient::Clock::time_point deadline;
   WithoutLeader fallback = WithoutLeader::fail;
+  std::stop_token stop{};
 };
 
 // With one endpoint: that one, unasked. With several: all are asked at once for leader-check, for 1 second at most, and
 // the first to answer 200 is the leader; when none does, all are asked for routed-leader-check in the same way, which a
 // follower answers with 200 while it reaches a leader. When none does but some answer, they are choosing a leader, and
-// all are asked again until election_limit has passed. The failure names each endpoint and its reason.
-Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, LeaderSearch search);
+// all are asked again until election_limit has passed. While nodes accept connections but none answers in time, they
+// may be far away, so the limit doubles until the deadline. The failure names each endpoint and its reason.
+Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search);
 
 struct LeaderOutcome {
   Endpoint leader;
@@ -36,7 +38,7 @@ struct LeaderOutcome {
 
 // Finds the leader and sends it a request. Starts over, until election_limit has passed, while the request has
 // certainly had no effect. A failure is that of find_leader(), and means that nothing was done.
-Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, LeaderSearch search,
+Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search,
                                  const std::function<HttpRequest(const Endpoint&)>& make_request);
 
 }  // namespace orchestrator::client

@@ -22,6 +22,21 @@ std::shared_ptr<const topology::operations::Report> report_of_problem(const json
   return nullptr;
 }
 
+template <class Enumeration>
+Enumeration named(std::string_view name, Enumeration otherwise, std::initializer_list<Enumeration> values) {
+  const auto found = std::ranges::find_if(values, [&](Enumeration value) { return to_string(value) == name; });
+  return found == values.end() ? otherwise : *found;
+}
+
+topology::Error cause_from(const json::value& from) {
+  const auto code = number_at<int>(from, "Code").value_or(0);
+  const auto* const row = std::ranges::find(topology::refusals, text_at(from, "Refusal"), &topology::RefusalRow::name);
+  return {.code = code == 0 ? std::error_code() : std::error_code(code, topology::error_category()),
+          .context = text_at(from, "Context"),
+          .number = number_at<unsigned>(from, "Number").value_or(0),
+          .refusal = row == topology::refusals.end() ? std::string_view() : row->name};
+}
+
 // The title of a problem repeats the report's errors and lines after the message.
 std::string without_details(std::string title, const topology::operations::Report& report) {
   for (const auto* const details : {&report.lines, &report.errors}) {
@@ -271,11 +286,10 @@ void decode(const json::value& from, topology::supervisor::RunningOperation& ope
 
 void decode(const json::value& from, topology::operations::Report& report) {
   using topology::operations::End;
+  using topology::operations::RebuildMethod;
+  using topology::operations::RefusalKind;
   const auto& details = from.at("report");
-  report.end = End::partial;
-  for (const auto end : {End::done, End::refused, End::undone, End::unfinished}) {
-    if (text_at(details, "End") == to_string(end)) report.end = end;
-  }
+  report.end = named(text_at(details, "End"), End::partial, {End::done, End::refused, End::undone, End::unfinished});
   report.instance = key_at(details, "Key");
   report.source = key_at(details, "MasterKey");
   report.successor = key_at(details, "SuccessorKey");
@@ -284,7 +298,8 @@ void decode(const json::value& from, topology::operations::Report& report) {
   }
   report.replicas = list_at(details, "Replicas", [](const json::value& replica) {
     return topology::operations::ReplicaResult{key_from(replica.at("Key")), key_from(replica.at("MasterKey")),
-                                               text_at(replica, "Method"), text_at(replica, "Error")};
+                                               text_at(replica, "Method"), text_at(replica, "Error"),
+                                               flag_at(replica, "IsConnected")};
   });
   report.lines = texts_at(details, "Lines");
   report.warnings = texts_at(details, "Warnings");
@@ -294,6 +309,15 @@ void decode(const json::value& from, topology::operations::Report& report) {
   decode(field(details, "Steps"), report.steps);
   report.tree = text_at(details, "Tree");
   report.is_promoted = flag_at(details, "IsPromoted");
+  report.refusal_kind =
+      named(text_at(details, "RefusalKind"), RefusalKind::none,
+            {RefusalKind::argument, RefusalKind::busy, RefusalKind::unsafe, RefusalKind::unreachable});
+  report.error = cause_from(field(details, "Cause"));
+  report.extra_transactions = number_at(details, "ExtraTransactions").value_or(0);
+  report.saved_to = text_at(details, "SavedTo");
+  report.method =
+      named(text_at(details, "RebuildMethod"), RebuildMethod::any, {RebuildMethod::rewind, RebuildMethod::copy});
+  report.loses_data = flag_at(details, "LosesData");
 }
 
 }  // namespace orchestrator::client

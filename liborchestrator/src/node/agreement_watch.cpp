@@ -2,6 +2,7 @@
 #include "node/agreement_watch.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/json.hpp>
 

@@ -177,7 +177,7 @@ class AccountPlanner {
     const auto exists = cluster_.text(server, fmt::format("SELECT 1 FROM mysql.user WHERE User = {} AND Host = {}",
                                                           sql_text(account.user), sql_text(account.host)));
     if (!exists || exists->empty()) {
-      return exists ? exists : failure("cannot list the accounts: {}", exists.error().message());
+      return exists ? exists : failure_from(exists.error(), "cannot list the accounts: {}", exists.error().message());
     }
     if (accounts_.are_new ||
         (account.host == options_.account_host && !cluster_.try_login(server, {account.user, account.password}))) {
@@ -288,7 +288,7 @@ Result<std::vector<std::string>> hosts_of_account(Cluster& cluster, const Instan
                                                   const std::string& user) {
   const auto rows = cluster.query(server, "SELECT Host FROM mysql.user WHERE User = " + sql_text(user));
   if (!rows) {
-    return failure("cannot list the accounts: {}", rows.error().message());
+    return failure_from(rows.error(), "cannot list the accounts: {}", rows.error().message());
   }
   std::vector<std::string> hosts;
   for (std::size_t at = 0; at < rows->size(); ++at) {

@@ -2,7 +2,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <future>
 #include <span>
 
 #include "setup/contents.hpp"
@@ -26,23 +25,14 @@ constexpr auto first_schema_query =
 
 template <class Value>
 Result<void> outcome_of(const ControlResult<Value>& answer) {
-  return answer ? Result<void>() : failure("{}", answer.error().message);
+  return answer ? Result<void>() : as_failure(answer.error());
 }
 
-Result<void> run_with_progress(Control& node, topology::operations::Request request, const Print& print) {
-  request.tag = "add-replica";
-  auto answer = std::async(std::launch::async, [&] { return blocking(node.run(request)); });
-  std::size_t shown = 0;
-  while (answer.wait_for(std::chrono::milliseconds(500)) != std::future_status::ready) {
-    const auto running = blocking(node.running());
-    for (std::size_t at = 0; running && at < running->size(); ++at) {
-      const auto& [other, steps] = (*running)[at];
-      for (; other.tag == request.tag && other.instance == request.instance && shown < steps.size(); ++shown) {
-        print("    " + topology::log_text(steps[shown].message) + "\n");
-      }
-    }
-  }
-  const auto report = answer.get();
+Result<void> run_with_progress(Control& node, const topology::operations::Request& request, const Print& print) {
+  const auto show = [&](const topology::recovery::StepReport& step) {
+    print("    " + topology::log_text(step.message) + "\n");
+  };
+  const auto report = blocking(node.run(request, show));
   if (!report) {
     return outcome_of(report);
   }
@@ -127,7 +117,8 @@ class AddReplica final : public Plan::Work {
       return allowed;
     }
     if (!found->node) {
-      return failure("add-replica needs a running orchestrator: {}", found->why_no_node.message);
+      return failure_from(as_failure(found->why_no_node), "add-replica needs a running orchestrator: {}",
+                          found->why_no_node.message);
     }
     if (!found->configuration) {
       return failure("the accounts of the running orchestrator are not known; name its configuration with --config");
@@ -234,7 +225,7 @@ class AddReplica final : public Plan::Work {
   Result<void> run_on_leader(topology::operations::Request request) {
     const auto known = blocking(installation_.node->topology(wanted_.server.to_string()));
     request.instance = known && known->size() == 1 ? known->front().key : wanted_.server;
-    return run_with_progress(*installation_.node, std::move(request), print);
+    return run_with_progress(*installation_.node, request, print);
   }
 
   NewReplica wanted_;

@@ -1,6 +1,8 @@
 // A discovery and a supervisor that never leads, on an event loop that runs only during a call.
 #include "setup/cluster.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -125,6 +127,7 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
     auto error =
         failure("cannot read {}: {}{}", seed.to_string(), settled ? "it is not known" : settled.error().message(),
                 login ? "" : login_advice(login.error()));
+    error.code = !login ? login.error().code : !settled ? settled.error().code : error.code;
     error.number = login ? 0 : login.error().number;
     return error;
   }
@@ -162,8 +165,9 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
 
 Result<topology::Instance> Cluster::read(const InstanceKey& server) {
   if (const auto login = try_login(server, policy_.probe->credentials); !login) {
-    return failure("{}; the server must be running, and accept the same administrator as the master",
-                   login.error().message());
+    return failure_from(login.error(),
+                        "{}; the server must be running, and accept the same administrator as the master",
+                        login.error().message());
   }
   const auto known = wait_for(discovery_.discover(server));
   const auto seen = known ? wait_for(discovery_.refresh((*known)->key)) : known;

@@ -40,7 +40,8 @@ Result<std::set<Object>> read_objects(Cluster& cluster, const InstanceKey& serve
   for (const auto query : object_queries) {
     const auto rows = cluster.query(server, std::string(query));
     if (!rows) {
-      return failure("cannot list the tables and accounts of {}: {}", server.to_string(), rows.error().message());
+      return failure_from(rows.error(), "cannot list the tables and accounts of {}: {}", server.to_string(),
+                          rows.error().message());
     }
     for (std::size_t at = 0; at < rows->size(); ++at) {
       const auto text = [row = rows->row(at)](std::size_t column) { return std::string(row.text(column)); };
@@ -81,7 +82,8 @@ class LaterStatements {
       done = read_file(files->row(at - 1).text(std::size_t{0}));
     }
     return done ? done
-                : failure("cannot read the binary logs of {}: {}", master_.key.to_string(), done.error().message());
+                : failure_from(done.error(), "cannot read the binary logs of {}: {}", master_.key.to_string(),
+                               done.error().message());
   }
 
  private:

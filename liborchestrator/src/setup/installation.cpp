@@ -52,8 +52,7 @@ ClientOptions access_to(const Configuration& configuration, const Options& optio
 }
 
 // A token for some clusters may list only those.
-Installation ask_node(ClientOptions access, std::string_view cluster) {
-  access.operation_timeout = std::chrono::weeks(1);  // for a copy; the leader has limits of its own
+Installation ask_node(const ClientOptions& access, std::string_view cluster) {
   auto client = Client::create(access);
   auto fleet = client ? blocking((*client)->topology()) : client.error();
   if (client && !fleet && fleet.error().code == ControlErrc::access_denied && !cluster.empty()) {
@@ -157,7 +156,8 @@ Result<void> check_may_change(const Installation& installation) {
   if (!is_denied) {
     return {};
   }
-  return failure(
+  return failure_from(
+      topology::make_error(topology::Errc::access_denied, ""),
       "the running orchestrator would refuse the commands: {}. Set ORCHESTRATOR_TOKEN to a valid token with the role "
       "operator. Nothing was changed",
       caller ? "this login may only read, or the node has ReadOnly set" : caller.error().message);

@@ -241,7 +241,7 @@ class SettingsPlanner {
       done = add_plugins(server, future.semi_sync);
     }
     if (!done) {
-      return failure("cannot read the settings: {}", done.error().message());
+      return failure_from(done.error(), "cannot read the settings: {}", done.error().message());
     }
     if (uses_clone(cluster_, options_)) {
       add_clone_plugin(server);

@@ -18,8 +18,8 @@ Result<void> Plan::Work::carry_out(const Steps& some) const {
   for (const auto& step : some) {
     print("  " + topology::log_text(step.shown) + "\n");
     if (const auto done = step.run(); !done) {
-      return failure("{}: {}; then run {} again, which continues here", topology::log_text(step.shown),
-                     topology::log_text(done.error().context), command);
+      return failure_from(done.error(), "{}: {}; then run {} again, which continues here",
+                          topology::log_text(step.shown), topology::log_text(done.error().context), command);
     }
   }
   return {};

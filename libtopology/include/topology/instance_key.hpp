@@ -2,8 +2,10 @@
 #pragma once
 
 #include <compare>
+#include <concepts>
 #include <cstdint>
 #include <functional>
+#include <ostream>
 #include <string>
 #include <string_view>
 
@@ -32,6 +34,11 @@ struct InstanceKey {
   friend auto operator<=>(const InstanceKey&, const InstanceKey&) = default;
   friend bool operator==(const InstanceKey&, const InstanceKey&) = default;
 };
+
+// Prints to_string(). It is a template, so that a program may keep an operator of its own.
+std::ostream& operator<<(std::ostream& out, const std::same_as<InstanceKey> auto& key) {
+  return out << key.to_string();
+}
 
 // Reads "host", "host:port", "[v6]:port", "[v6]" and a bare IPv6 address; a missing port becomes default_port.
 // Errors: Errc::parse_error naming the text.

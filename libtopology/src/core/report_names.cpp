@@ -52,4 +52,14 @@ std::string_view to_string(End end) noexcept {
   return names.at(static_cast<std::size_t>(end));
 }
 
+std::string_view to_string(RefusalKind kind) noexcept {
+  constexpr std::array<std::string_view, 5> names{"none", "argument", "busy", "unsafe", "unreachable"};
+  return names.at(static_cast<std::size_t>(kind));
+}
+
+std::string_view to_string(RebuildMethod method) noexcept {
+  constexpr std::array<std::string_view, 3> names{"any", "rewind", "copy"};
+  return names.at(static_cast<std::size_t>(method));
+}
+
 }  // namespace topology::operations

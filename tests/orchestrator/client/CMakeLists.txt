@@ -1,3 +1,7 @@
+orchestrator_add_test(client_calls_test LABELS unit OWN_PROGRAM SOURCES calls_test.cpp
+  DEPENDS orchestrator::control orchestrator_api)
+target_include_directories(client_calls_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/client")
+
 # orchestrator::Client and its example, against a real group.
 if(ORCHESTRATOR_BUILD_EXAMPLES)
   orchestrator_add_test(client_control_test LABELS e2e TIMEOUT 240 OWN_PROGRAM

@@ -85,6 +85,8 @@ inline void check_contract(Control& control, const InstanceKey& master, const In
   const auto refused = blocking(control.run(move)).error().report;
   REQUIRE(refused != nullptr);
   CHECK(refused->end == topology::operations::End::refused);
+  CHECK(refused->refusal_kind == topology::operations::RefusalKind::busy);
+  CHECK(refused->error.refusal == "maintenance");
   CHECK(refused->instance == one);
   CHECK(refused->source == master);
   CHECK(kind_of(control.running()) == "ok");

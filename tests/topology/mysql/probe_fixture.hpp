@@ -11,14 +11,6 @@
 #include "sandbox_server.hpp"
 #include "topology/mysql/instance_prober.hpp"
 
-namespace topology {
-
-inline std::ostream& operator<<(std::ostream& out, const InstanceKey& key) {
-  return out << key.to_string();
-}
-
-}  // namespace topology
-
 namespace test {
 
 using topology::mysql::InstanceProber;

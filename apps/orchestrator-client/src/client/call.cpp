@@ -14,6 +14,7 @@
 #include "client/overview.hpp"
 #include "client/progress.hpp"
 #include "client/typed_commands.hpp"
+#include "orchestrator/client.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -62,7 +63,7 @@ Result<std::string> as_json(const Result<std::string>& result, const HttpAnswer&
 }
 
 std::chrono::milliseconds time_limit(const Command& command, const Options& options) {
-  if (command.name == "rebuild" && !options.is_timeout_given) return std::chrono::weeks(1);  // it copies all data
+  if (command.name == "rebuild" && !options.is_timeout_given) return default_rebuild_timeout;
   // The leader gives up first, so that it can say what it has waited for.
   if (command.output == Output::drained || command.output == Output::undrained) {
     return options.recovery_timeout + std::chrono::seconds(3);

@@ -1,5 +1,6 @@
 // The commands drain, undrain and retire. The supervisor changes the servers; the publishing targets are checked here.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>

@@ -93,6 +93,7 @@ struct Request {
 }
 // `any` rewinds the server if that is possible, and copies its master otherwise.
 enum class RebuildMethod { any, rewind, copy };
+[[nodiscard]] std::string_view to_string(RebuildMethod method) noexcept;
 // Supervisor finds the master by itself; run() needs it as Request::destination.
 [[nodiscard]] inline Request rebuild(InstanceKey server, RebuildMethod method = RebuildMethod::any) {
   Request request("rebuild", std::move(server));
@@ -127,6 +128,8 @@ enum class RefusalKind {
   unreachable,  // a server or the store cannot be used: the code of that failure, such as Errc::connection_failed
 };
 
+[[nodiscard]] std::string_view to_string(RefusalKind kind) noexcept;
+
 struct Statement {
   InstanceKey server;
   std::string text;  // without passwords
@@ -158,7 +161,7 @@ struct Report {
   std::vector<recovery::StepReport> steps{};
   std::string tree{};  // of a dry run: the cluster afterwards
 
-  // Of a takeover, for the fence list and a later failover.
+  // Of a takeover, for the fence list and a later failover. orchestrator::Control fills in only the first.
   bool is_promoted = false;
   std::vector<InstanceKey> may_be_writable{};
   std::optional<ReplicationTls> tls{};     // that the successor had as a replica
@@ -172,7 +175,7 @@ struct Report {
   std::optional<InstanceKey> instance{};  // Request::instance under the name that the leader uses
   std::optional<InstanceKey> source{};    // of that server, at the end
 
-  // Of a rebuild; orchestrator::Control does not fill these in.
+  // Of a rebuild; orchestrator::Control does not fill in the last.
   RebuildMethod method = RebuildMethod::any;  // once it is chosen
   bool loses_data = false;                    // it needs Request::accept_data_loss
   TransactionSet destroyed{};                 // see DestroyedGtids::gtids
