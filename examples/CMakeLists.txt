@@ -3,6 +3,14 @@ add_executable(example_publish_master publish_master.cpp)
 orchestrator_configure_target(example_publish_master)
 target_link_libraries(example_publish_master PRIVATE kvstore::consul)
 
+add_executable(example_read_key read_key.cpp)
+orchestrator_configure_target(example_read_key)
+target_link_libraries(example_read_key PRIVATE kvstore::consul)
+
+add_executable(example_single_node single_node.cpp)
+orchestrator_configure_target(example_single_node)
+target_link_libraries(example_single_node PRIVATE consensus::node consensus::storage consensus::transport)
+
 add_executable(example_discover_topology discover_topology.cpp)
 orchestrator_configure_target(example_discover_topology)
 target_link_libraries(example_discover_topology PRIVATE topology::discovery)

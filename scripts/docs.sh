@@ -10,9 +10,21 @@ DOCS_WRITERS=(
   'topology_analysis_reference_page_test:The reference page*'
 )
 
+# docs_api: the reference of the public headers. A warning is an error.
+docs_api() {
+  install_packages doxygen
+  mkdir -p "$ROOT/build"
+  (cd "$ROOT" && doxygen scripts/api/Doxyfile) || die "Doxygen has failed"
+  say "the reference of the libraries: build/api/index.html"
+}
+
 docs() {
   local writer
-  (($# == 0)) || usage_error "docs takes no arguments"
+  if [[ $* == --api ]]; then
+    docs_api
+    return
+  fi
+  (($# == 0)) || usage_error "docs takes only --api"
   setup
   (cd "$ROOT" && build release "${DOCS_WRITERS[@]%%:*}")
   for writer in "${DOCS_WRITERS[@]}"; do

@@ -30,12 +30,19 @@ while IFS= read -r page; do
       '#'*) check "$page" "$page$link" ;;
       *) check "$page" "${page%/*}/$link" ;;
     esac
-  done < <(grep -oE '\]\([^)]+\)' "$page" | sed -E 's/^\]\(//; s/\)$//')
+  done < <(sed '/^```cpp$/,/^```$/d' "$page" | grep -oE '\]\([^)]+\)' | sed -E 's/^\]\(//; s/\)$//')
   # [`function`](file.cpp)
   while IFS='`()' read -r _ name _ file; do
     grep -qsF "$name(" "${page%/*}/$file" || report "$page" "$name in $file"
   done < <(grep -oE '\[`[A-Za-z_:]+`\]\([^)]+\.cpp\)' "$page")
-done < <(find ./README.md ./CHANGELOG.md docs -name '*.md')
+done < <(find ./README.md ./CHANGELOG.md ./SECURITY.md lib*/README.md docs -name '*.md')
+
+# The program in a library's README is a copy of an example, which the build compiles.
+# shellcheck disable=SC2016 # the backquotes are Markdown's
+for page in lib*/README.md; do
+  example=$(grep -oE -m 1 'examples/[a-z_]+[.]cpp' "$page")
+  sed -n '/^```cpp$/,/^```$/p' "$page" | sed '1d; $d' | diff - "$example" || report "$page" "a true copy of $example"
+done
 
 # The pages that today's messages and comments name, and those of earlier releases.
 while IFS=: read -r origin link; do

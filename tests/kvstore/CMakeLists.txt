@@ -48,6 +48,6 @@ if(TARGET example_publish_master)
   orchestrator_add_test(example_publish_master_test LABELS integration SOURCES publish_master_example_test.cpp
     DEPENDS sandbox)
   target_compile_definitions(example_publish_master_test PRIVATE
-    EXAMPLE_PROGRAM="$<TARGET_FILE:example_publish_master>")
-  add_dependencies(example_publish_master_test example_publish_master)
+    EXAMPLE_PROGRAM="$<TARGET_FILE:example_publish_master>" READ_KEY_PROGRAM="$<TARGET_FILE:example_read_key>")
+  add_dependencies(example_publish_master_test example_publish_master example_read_key)
 endif()

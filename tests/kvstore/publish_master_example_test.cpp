@@ -10,13 +10,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::string run_example(const std::string& address, const std::filesystem::path& log) {
+std::string output_of(const std::vector<std::string>& command, const std::filesystem::path& log) {
   std::filesystem::remove(log);
-  sandbox::run_program(
-      {.command = {EXAMPLE_PROGRAM, address}, .log = log, .working_directory = log.parent_path(), .environment = {}},
-      20s);
+  sandbox::run_program({.command = command, .log = log, .working_directory = log.parent_path(), .environment = {}},
+                       20s);
   std::ifstream file(log);
   return {std::istreambuf_iterator<char>(file), {}};
+}
+
+std::string run_example(const std::string& address, const std::filesystem::path& log) {
+  return output_of({EXAMPLE_PROGRAM, address}, log);
 }
 
 }  // namespace
@@ -35,6 +38,7 @@ TEST_CASE("the example publishes a master, and finds it unchanged the second tim
   CHECK(run_example(consul.address(), log).find("shop unchanged\n") != std::string::npos);
   const auto reply = sandbox::http_request({.port = consul.http_port(), .target = "/v1/kv/mysql/master/shop?raw"});
   CHECK(reply.body == "db1.example.com:3306");
+  CHECK(output_of({READ_KEY_PROGRAM, consul.address(), "mysql/master/shop/port"}, log) == "3306\n");
   consul.kill();
   CHECK_THROWS_WITH(run_example(consul.address(), log), Catch::Contains("connection failed"));
 }

@@ -22,6 +22,6 @@ if(TARGET example_replicated_counter)
   orchestrator_add_test(consensus_counter_example_test LABELS integration SOURCES counter_example_test.cpp
     DEPENDS sandbox TIMEOUT 90)
   target_compile_definitions(consensus_counter_example_test PRIVATE
-    EXAMPLE_PROGRAM="$<TARGET_FILE:example_replicated_counter>")
-  add_dependencies(consensus_counter_example_test example_replicated_counter)
+    EXAMPLE_PROGRAM="$<TARGET_FILE:example_replicated_counter>" SINGLE_NODE_PROGRAM="$<TARGET_FILE:example_single_node>")
+  add_dependencies(consensus_counter_example_test example_replicated_counter example_single_node)
 endif()

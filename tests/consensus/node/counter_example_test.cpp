@@ -25,16 +25,16 @@ std::uint16_t three_ports(std::vector<sandbox::PortLease>& leases) {
   }
 }
 
-std::string run_example(const std::filesystem::path& folder, std::uint16_t port) {
+std::string output_of(const std::vector<std::string>& command, const std::filesystem::path& folder) {
   const auto log = folder / "example.log";
   std::filesystem::remove(log);
-  sandbox::run_program({.command = {EXAMPLE_PROGRAM, (folder / "group").string(), std::to_string(port)},
-                        .log = log,
-                        .working_directory = folder,
-                        .environment = {}},
-                       30s);
+  sandbox::run_program({.command = command, .log = log, .working_directory = folder, .environment = {}}, 30s);
   std::ifstream file(log);
   return {std::istreambuf_iterator<char>(file), {}};
+}
+
+std::string run_example(const std::filesystem::path& folder, std::uint16_t port) {
+  return output_of({EXAMPLE_PROGRAM, (folder / "group").string(), std::to_string(port)}, folder);
 }
 
 }  // namespace
@@ -50,4 +50,12 @@ TEST_CASE("the counter survives its leader, and a second run goes on counting") 
   const std::string second = run_example(directory.path(), port);
   CHECK(second.find("1 more: 12\n") != std::string::npos);
   CHECK(second.find(" has 22\n") != std::string::npos);
+}
+
+TEST_CASE("the single node appends to the text of its last run") {
+  const sandbox::TemporaryDirectory directory;
+  const sandbox::PortLease lease;
+  const auto address = "127.0.0.1:" + std::to_string(lease.port());
+  CHECK(output_of({SINGLE_NODE_PROGRAM, "node", address, "a"}, directory.path()) == "a\n");
+  CHECK(output_of({SINGLE_NODE_PROGRAM, "node", address, "b"}, directory.path()) == "ab\n");
 }
