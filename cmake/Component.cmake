@@ -37,8 +37,6 @@ function(orchestrator_configure_target target)
   target_compile_features(${target} PUBLIC cxx_std_20)
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF POSITION_INDEPENDENT_CODE ON)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:orchestrator_warnings>)
-  # Not for orchestrator::boost, which also serves the user's own code.
-  target_compile_definitions(${target} PRIVATE BOOST_ASIO_NO_DEPRECATED)
   orchestrator_compile_together(${target})
   orchestrator_use_precompiled(${target})
   if(ORCHESTRATOR_SANITIZE)

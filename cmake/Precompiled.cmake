@@ -8,7 +8,6 @@ function(orchestrator_add_precompiled name)
   file(CONFIGURE OUTPUT "${source}" CONTENT "")
   add_library(${target} STATIC "${source}")
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
-  target_compile_definitions(${target} PRIVATE BOOST_ASIO_NO_DEPRECATED)
   target_precompile_headers(${target} PRIVATE "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/precompiled/${name}.hpp")
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
   target_compile_options(${target} PRIVATE -w -fpch-codegen -ffunction-sections -fdata-sections
