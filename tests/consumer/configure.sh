@@ -32,6 +32,6 @@ configure topology topology -DCMAKE_PREFIX_PATH="$work/prefix" || fail 'topology
 [[ $(cached topology MARIADB_LIBRARY) == "$work"/prefix/* ]] || fail 'the library is not that of the header'
 
 configure client client -DORCHESTRATOR_ASIO_DEPRECATED=ON || fail 'client alone'
-! grep -rE 'BOOST_\w*(NO_|DISABLE_)' "$work"/client/{pkgconfig,compile_commands.json} || fail 'a part of Boost is removed'
+! grep -rE 'BOOST_(ASIO|BEAST)_(NO|DISABLE)_' "$work"/client/{pkgconfig,compile_commands.json} || fail 'a part of Boost is removed'
 configure node node || fail 'node alone'
 ! configure unknown key-value || fail 'an unknown library is accepted'

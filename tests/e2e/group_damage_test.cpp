@@ -78,6 +78,7 @@ TEST_CASE("a node whose log is damaged is provisioned by the others, and nothing
       if (damage.end == Damage::End::stopped) {
         CHECK(contains(said, "checksum mismatch"));
         CHECK(contains(said, "this node rejoins its group"));
+        CHECK_FALSE(contains(said, "remove the log's folder"));
       }
     }
   }

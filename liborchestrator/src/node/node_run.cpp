@@ -336,8 +336,10 @@ asio::awaitable<bool> Run::start_group() {
     may_join_anew_ = has_others(configuration_) && started.error().code == consensus::Errc::corrupt;
     if (may_join_anew_) {  // the library's advice to empty the node is about to be carried out
       const auto& cause = started.error().context;
-      log_warning("this node's log or snapshot is damaged: {}",
-                  without_blanks_around(std::string_view(cause).substr(0, cause.find("empty this node")), ":; "));
+      const auto advice = std::min(cause.find("empty this node"), cause.find("remove the log's folder"));
+      log_warning("this node's log or snapshot is damaged: {}: {}",
+                  without_blanks_around(std::string_view(cause).substr(0, advice), ":; "),
+                  started.error().code.message());
       error_ = NodeError{NodeErrc::cannot_start, started.error().message()};
       co_return false;
     }

@@ -282,7 +282,9 @@ void MasterWatch::remember(MasterLastSeen ping) {
         last_seen_->waiting_sessions > 0U && ping.semi_sync.bypass_count() > last_seen_->semi_sync.bypass_count();
     has_released_commits_ = ping.acknowledged == last_seen_->acknowledged && (has_released_commits_ || releases);
   }
+  // Turning semi-sync off, even between two pings, completes the commits that wait.
   const bool is_unacknowledged = last_seen_ && ping.semi_sync.master_status && ping.waiting_sessions > 0U &&
+                                 ping.semi_sync.master_off_times == last_seen_->semi_sync.master_off_times &&
                                  ping.acknowledged == last_seen_->acknowledged;
   unacknowledged_since_ = is_unacknowledged ? std::optional(unacknowledged_since_.value_or(now)) : std::nullopt;
   ping.unacknowledged_for = std::chrono::ceil<std::chrono::milliseconds>(now - unacknowledged_since_.value_or(now));

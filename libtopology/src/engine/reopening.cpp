@@ -142,6 +142,9 @@ Done store_reopening(Operation& operation, Server& master, const std::vector<Ser
   if (const auto term = term_of(operation, master); term && operation.row != nullptr) {
     open.revoked = term->writer;  // by check_abandoned_commits()
   }
+  if (!master.state.version.is_mariadb() && (known.durability == Durability::wait || term_of(operation, master))) {
+    open.may_have_released = co_await was_shut_down(master);
+  }
   recovery::TermEvent event = std::move(open);
   auto done = Result<void>();
   if (record && known.holders.wait_count > 0) {

@@ -9,25 +9,6 @@
 namespace topology::operations {
 namespace {
 
-// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
-boost::asio::awaitable<bool> was_shut_down(Server& server) {
-  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
-  const std::string listing = "SHOW BINARY LOGS";
-  const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
-  // Each start begins a new file. The process that logged the last transaction decides.
-  for (auto at = files ? files->size() : 0; at-- > 0;) {
-    const std::string name(files->row(at).text("Log_name"));
-    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
-    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
-    if (!before || !before->united(server.state.purged).contains(recovery::logged_by(server.state)) || at == 0) {
-      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
-      const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
-      co_return last && !last->empty() && last->front().type == "Stop";
-    }
-  }
-  co_return false;
-}
-
 std::optional<recovery::DataMark> last_data_mark(const Operation& operation, const Server& server) {
   const auto& terms = operation.options.write_terms;
   return terms && server.state.version.is_mariadb() ? terms->data_mark(server.key()) : std::nullopt;
@@ -59,6 +40,25 @@ boost::asio::awaitable<std::string> describe_restore(Operation& operation, Serve
 }
 
 }  // namespace
+
+// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
+boost::asio::awaitable<bool> was_shut_down(Server& server) {
+  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
+  const std::string listing = "SHOW BINARY LOGS";
+  const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
+  // Each start begins a new file. The process that logged the last transaction decides.
+  for (auto at = files ? files->size() : 0; at-- > 0;) {
+    const std::string name(files->row(at).text("Log_name"));
+    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
+    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
+    if (!before || !before->united(server.state.purged).contains(recovery::logged_by(server.state)) || at == 0) {
+      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
+      const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
+      co_return last && !last->empty() && last->front().type == "Stop";
+    }
+  }
+  co_return false;
+}
 
 boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
                                                                   mysql::Deadline deadline) {
@@ -104,7 +104,7 @@ boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& s
 
 boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
   const auto& terms = operation.options.write_terms;
-  const auto process = term_of(operation, server) ? terms->unflushed_process(server.key()) : std::nullopt;
+  const auto process = terms ? terms->unflushed_process(server.key()) : std::nullopt;
   if (process && !is_same_start(*process, server.state.started)) {
     const bool is_flushed = co_await was_shut_down(server);
     if (!is_flushed) {

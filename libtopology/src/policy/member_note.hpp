@@ -57,7 +57,7 @@ struct MemberNote {
   std::uint32_t copies = 0;         // rebuilds that have begun since its data was last known to be complete
   std::chrono::sys_seconds rescue_worked{};  // in a rehearsal
   std::string rescue_error{};                // of the latest rehearsal
-  // The start of its process that took writes under Durability::wait without flushing both logs at each commit.
+  // The start of its process that took writes under a declared durability without flushing both logs at each commit.
   std::optional<std::chrono::sys_seconds> unflushed_process{};
   std::optional<recovery::DataMark> data_mark{};  // of a former master, until it replicates
   std::optional<Loss> lost{};                     // until it has a place in its cluster again

@@ -253,7 +253,9 @@ class Assessment {
     const auto durability = std::exchange(failure.lost.durability, Durability::undeclared);
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
     failure.lost.durability = durability;  // a missing proof is a point of its own
-    std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes), std::back_inserter(result_.points));
+    const auto ping = facts_.last_ping ? facts_.last_ping(master_.key()) : std::nullopt;
+    std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes, ping),
+                      std::back_inserter(result_.points));
     find_marker_followers(failure, choice);
     add_errant(failure.lost, failure.replicas, choice);
     add_locks(failure.replicas, choice);

@@ -1,6 +1,7 @@
 // Says whether a cluster could fail over now, and what is in the way.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -41,6 +42,7 @@ struct ReadinessFacts {
   SupervisorBlockers supervisor_blockers{};  // may be empty
   ProgramReadiness program{};
   std::vector<ClusterId> blocked_moves{};  // where a recent recovery blocks that of an intermediate master
+  std::function<std::optional<MasterLastSeen>(const InstanceKey&)> last_ping{};  // may be empty
 
   // Null if a recovery could log in to the server.
   [[nodiscard]] const RefusedLogin* refused_login(const InstanceKey& server) const;

@@ -20,9 +20,10 @@ namespace {
 class DataPoints {
  public:
   DataPoints(const Node& master, const recovery::MasterFailure& failure, const recovery::Choice& choice,
-             const MemberNotes& notes)
+             const MemberNotes& notes, const std::optional<MasterLastSeen>& last_ping)
       : master_(*master.instance()),
         answers_(master.observation->check.last_check_valid),
+        is_stalled_(last_ping && last_ping->unacknowledged_for.count() > 0),
         lost_(failure.lost),
         replicas_(failure.replicas),
         choice_(choice),
@@ -62,8 +63,8 @@ class DataPoints {
   void add_missing_proof() {
     const auto& successor =
         *std::ranges::find(replicas_, *choice_.successor, [](const auto& each) { return each.state.key; });
-    // While the master lives, a replica that receives is about to have the baseline.
-    auto has = answers_ ? lost_.holders.baseline : TransactionSet();
+    // While the master lives and its commits are acknowledged, a replica is about to have the baseline.
+    auto has = answers_ && !is_stalled_ ? lost_.holders.baseline : TransactionSet();
     for (const auto* replica : recovery::readable_among(replicas_)) {
       has = has.united(replica->state.received);
     }
@@ -168,6 +169,7 @@ class DataPoints {
 
   const Instance& master_;
   bool answers_;
+  bool is_stalled_;  // its commits get no acknowledgement
   const recovery::LostMaster& lost_;
   const std::vector<recovery::Contender>& replicas_;
   const recovery::Choice& choice_;
@@ -178,9 +180,10 @@ class DataPoints {
 }  // namespace
 
 std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
-                                       const recovery::Choice& choice, const MemberNotes& notes) {
+                                       const recovery::Choice& choice, const MemberNotes& notes,
+                                       const std::optional<MasterLastSeen>& last_ping) {
   return master.instance() == nullptr ? std::vector<ReadinessPoint>()
-                                      : DataPoints(master, failure, choice, notes).run();
+                                      : DataPoints(master, failure, choice, notes, last_ping).run();
 }
 
 }  // namespace topology::supervisor

@@ -1,6 +1,7 @@
 // The points of readiness that concern where the cluster's transactions are.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "policy/member_note.hpp"
@@ -13,6 +14,7 @@ namespace topology::supervisor {
 // `failure` is the master's death as the latest probes show it, and `choice` its outcome apart from the proof of
 // durability. Pure.
 [[nodiscard]] std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::MasterFailure& failure,
-                                                     const recovery::Choice& choice, const MemberNotes& notes);
+                                                     const recovery::Choice& choice, const MemberNotes& notes,
+                                                     const std::optional<MasterLastSeen>& last_ping = std::nullopt);
 
 }  // namespace topology::supervisor

@@ -46,7 +46,7 @@ class Transition {
     // A crashed writer's log may end in commits that were never acknowledged, so its baseline rises only when needed.
     const auto bypasses = open.role.bypass_count();
     needs_log_ = term_.writer != open.writer || !missing.empty() || holders_.released_at_shutdown ||
-                 holders_.is_restored || (bypasses > 0 && holders_.bypass_count != bypasses);
+                 open.may_have_released || holders_.is_restored || (bypasses > 0 && holders_.bypass_count != bypasses);
     if (std::exchange(term_.writer, open.writer) != open.writer) {
       holders_ = {};
     }

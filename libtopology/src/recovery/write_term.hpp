@@ -34,6 +34,7 @@ struct Open {
   TransactionSet executed{};            // what it has besides
   std::vector<ServerState> replicas{};  // that follow it or will, each with the role that it will have
   bool is_forced = false;               // the loss is accepted, or the old master itself was the proof
+  bool may_have_released = false;       // its waiting commits, at a shutdown of MySQL that no leader may have seen
 };
 
 // The writer has provably completed no commit, so `predecessor` gets a new term. Its `replicas` are listed again.

@@ -8,7 +8,7 @@ orchestrator_add_test(e2e_rebuild_test LABELS e2e SOURCES rebuild_test.cpp DEPEN
 orchestrator_add_test(e2e_copy_test LABELS e2e SOURCES clone_test.cpp copy_script_test.cpp DEPENDS failover_harness
   TIMEOUT 400)
 orchestrator_add_test(e2e_rewind_test LABELS e2e SOURCES supervised_rewind_test.cpp
-  DEPENDS failover_harness topology::mysql TIMEOUT 300)
+  DEPENDS failover_harness topology::supervisor TIMEOUT 300)
 orchestrator_add_test(e2e_restored_copy_test LABELS e2e SOURCES restored_copy_test.cpp DEPENDS failover_harness
   TIMEOUT 300)
 orchestrator_add_test(e2e_recovery_block_test LABELS e2e SOURCES recovery_block_test.cpp DEPENDS failover_harness

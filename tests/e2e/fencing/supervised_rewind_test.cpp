@@ -4,6 +4,7 @@
 #include "catch.hpp"
 #include "fencing/unacknowledged_commit.hpp"
 #include "topology/rewind.hpp"
+#include "topology/supervisor/recommendations.hpp"
 
 namespace {
 
@@ -53,10 +54,15 @@ TEST_CASE("after a final LOSSLESS verdict, a rebuild needs no --accept-data-loss
 TEST_CASE("the fence stops the events of a privileged definer") {
   RewindableCluster cluster("false");
   auto& shop = cluster.shop;
+  const auto version = topology::parse_server_version(shop[0].query("SELECT @@version").scalar(), "");
+  for (const auto& each : topology::supervisor::event_privileges(version))  // as setup does for a cluster with events
+    shop[0].execute("GRANT " + each + " ON *.* TO recovery");
+  shop[0].execute("CREATE EVENT app.beat ON SCHEDULE EVERY 1 DAY DO DELETE FROM app.written WHERE number = 9");
   e2e::crash_during_commit(shop, "INSERT INTO app.written VALUES (2)");
   std::ofstream(shop[0].directory() / "my.cnf", std::ios::app) << "event_scheduler=ON\n";
   shop.cluster().start(0);
-  e2e::await("the end of the scheduler", [&] { return shop[0].query("SELECT @@event_scheduler").scalar() == "OFF"; });
+  e2e::await("the end of the event",
+             [&] { return shop[0].query("SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'").empty(); });
   CHECK(sandbox::replication_status(shop[0]).empty());
 }
 

@@ -120,7 +120,10 @@ TEST_CASE("a token with a cluster pattern reaches no other cluster") {
   for (const auto& route : router.routes()) {
     if (route.scope == web_server::Scope::node) continue;
     CAPTURE(route.pattern);
-    CHECK(is_unauthorized(fixture.get(sample_target(route.pattern), other)));
+    const bool takes_list =
+        route.pattern == "/api/drain" || route.pattern == "/api/undrain" || route.pattern == "/api/retire";
+    const auto target = takes_list ? route.pattern + "?instances=db2:3306" : sample_target(route.pattern);
+    CHECK(is_unauthorized(fixture.get(target, other)));
   }
   CHECK(fixture.get("/api/tag/db2/3306/a/b", shop).status == 200);
   CHECK(fixture.get("/api/cluster/shop", shop).status == 200);

@@ -302,7 +302,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
 // Scripts read the bare name or value that the Go release prints. A person gets the server's message instead.
 std::string sentence_of(const Command& command, const Options& options, const json::value& value) {
   using enum Output;
-  const auto lines = lines_of(command, options, value);
+  auto lines = lines_of(command, options, value);
   const auto name = std::string(trimmed(lines));
   const bool is_secret = command.name == "access-token" || command.name == "create-api-token";
   if (!options.is_terminal || options.dry_run || command.effect == Effect::reads || is_secret) return lines;

@@ -11,20 +11,25 @@ struct Hazard {
   std::string reason;
 };
 
-std::vector<Hazard> hazards() {
+// From MySQL 9.6 on, the changes of child rows are logged too.
+std::vector<Hazard> cascades() {
   const std::string changes = DivergedPair::some_changes;
   const auto child = [](const std::string& action) {
     return "CREATE DATABASE `other-shop`; USE `other-shop`;"
            "CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES shop.t (u) " +
            action + "); INSERT INTO child VALUES (1), (2)";
   };
+  return {{child("ON DELETE SET NULL"), changes.substr(changes.find("DELETE")), "rows of other-shop.child"},
+          {child("ON DELETE CASCADE"), "REPLACE INTO t VALUES (2, 2, 'new')", "rows of other-shop.child"},
+          {child("ON UPDATE CASCADE"), "UPDATE t SET u = 9 WHERE id = 2", "rows of other-shop.child"},
+          {"CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE)",
+           "INSERT INTO t VALUES (7, 7, ''); INSERT INTO child VALUES (7); DELETE FROM t WHERE id = 7",
+           "rows of shop.child"}};
+}
+
+std::vector<Hazard> hazards() {
+  const std::string changes = DivergedPair::some_changes;
   std::vector<Hazard> all{
-      {child("ON DELETE SET NULL"), changes.substr(changes.find("DELETE")), "rows of other-shop.child"},
-      {child("ON DELETE CASCADE"), "REPLACE INTO t VALUES (2, 2, 'new')", "rows of other-shop.child"},
-      {child("ON UPDATE CASCADE"), "UPDATE t SET u = 9 WHERE id = 2", "rows of other-shop.child"},
-      {"CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE)",
-       "INSERT INTO t VALUES (7, 7, ''); INSERT INTO child VALUES (7); DELETE FROM t WHERE id = 7",
-       "rows of shop.child"},
       {"", changes + "TRUNCATE t", "logged as a statement"},
       {"", "SET binlog_format = MIXED;" + changes, "logged as a statement"},
       {"", "XA START 'x';" + changes + "XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'", "XA"},
@@ -59,6 +64,20 @@ TEST_CASE("what the binary log does not fully describe is not rewound") {
   const auto hazard = GENERATE(from_range(hazards()));
   INFO(hazard.extra);
   DivergedPair(hazard.shared, hazard.extra).check_refused(hazard.reason);
+}
+
+TEST_CASE("a cascade is rewound only if the binary log has the child rows") {
+  const auto hazard = GENERATE(from_range(cascades()));
+  INFO(hazard.extra);
+  DivergedPair pair(hazard.shared, hazard.extra);
+  if (!is_mysql_since({9, 6, 0})) {
+    pair.check_refused(hazard.reason);
+    return;
+  }
+  pair.check_rewound();
+  if (hazard.reason.ends_with("other-shop.child")) {
+    CHECK(pair.old_master.query("SELECT GROUP_CONCAT(p ORDER BY p) FROM `other-shop`.child").scalar() == "1,2");
+  }
 }
 
 TEST_CASE("a server is not rewound while its state or its master's forbids that") {
