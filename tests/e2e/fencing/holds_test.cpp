@@ -16,8 +16,12 @@ struct HeldShop : ManagedCluster {
                         {"ReplicationPassword", e2e::quoted(sandbox::replication_account().password)}}) {}
 
   [[nodiscard]] bool prints(const std::vector<std::string>& arguments, const std::string& text) const {
-    return support::wait_until([&] { return e2e::contains(orchestrator.client(arguments).output, text); }, deadline,
-                               std::chrono::milliseconds(100));
+    std::string output;
+    const bool has_text =
+        support::wait_until([&] { return e2e::contains(output = orchestrator.client(arguments).output, text); },
+                            deadline, std::chrono::milliseconds(100));
+    if (!has_text) UNSCOPED_INFO(output);
+    return has_text;
   }
   static std::string count_stops(sandbox::Server& replica) {
     return replica
