@@ -80,6 +80,9 @@ std::optional<SystemTime> time_of(const std::string& text) {
       6) {
     return std::nullopt;
   }
+  if (year == 1) {  // stands for a time that is not set, and would overflow in nanoseconds
+    return SystemTime();
+  }
   const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
   auto time = sys_days(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(0);
   nanoseconds unit = milliseconds(100);
