@@ -16,4 +16,10 @@ command -v consul >/dev/null || [[ -x ${XDG_CACHE_HOME:-$HOME/.cache}/orchestrat
   skip 'Consul is not there: ./dev setup --consul'
 [[ -d $1/node_modules/playwright-core ]] || skip 'npm has not installed the packages (web_sources_test)'
 cd "$1"
-ORCHESTRATOR_PROGRAMS=$2 npm run check:pages
+# Each test depends on the one before it, so only the first failure matters. It is printed before the servers' log.
+: >servers.log
+NO_COLOR=1 ORCHESTRATOR_PROGRAMS=$2 ORCHESTRATOR_SERVER_LOG=servers.log npm run --silent check:pages -- --bail=1 --reporter=dot || {
+  printf 'The end of %s/servers.log:\n' "$1"
+  tail -n 100 servers.log
+  exit 1
+}

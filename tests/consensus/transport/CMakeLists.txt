@@ -10,10 +10,14 @@ target_include_directories(consensus_wire_test PRIVATE "${PROJECT_SOURCE_DIR}/li
 
 orchestrator_add_test(consensus_runtime_test LABELS unit SOURCES asio_runtime_test.cpp DEPENDS consensus::transport)
 
+# Its timeouts differ by milliseconds from the delays of the network, so it runs in virtual time.
+orchestrator_add_test(consensus_memory_network_test LABELS integration OWN_PROGRAM
+  SOURCES memory_network_test.cpp memory_world.cpp recorder.cpp "${PROJECT_SOURCE_DIR}/tests/support/virtual_time.cpp"
+  DEPENDS consensus::transport)
+
 orchestrator_add_test(consensus_transport_test LABELS integration
   SOURCES
     memory_determinism_test.cpp
-    memory_network_test.cpp
     memory_world.cpp
     random_message.cpp
     recorder.cpp

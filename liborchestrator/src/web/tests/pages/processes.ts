@@ -1,12 +1,14 @@
 // Real MySQL servers in a sandbox, and real orchestrator servers that know them.
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 const programs = process.env['ORCHESTRATOR_PROGRAMS'] ?? '';
+const serverLogPath = process.env['ORCHESTRATOR_SERVER_LOG'];
+const serverLog = serverLogPath ? openSync(serverLogPath, 'a') : 'inherit';
 export const urlPrefix = '/orc';
 
 export interface Sandbox {
@@ -103,7 +105,7 @@ export class Orchestrator {
   }
 
   async resume(): Promise<void> {
-    this.server = spawn(join(programs, 'orchestrator'), ['-config', this.configuration, 'http'], { stdio: ['ignore', 'ignore', 'inherit'] });
+    this.server = spawn(join(programs, 'orchestrator'), ['-config', this.configuration, 'http'], { stdio: ['ignore', 'ignore', serverLog] });
     await until('the server answers', async () => [200, 401].includes((await fetch(this.url('/api/lb-check'))).status));
   }
 
