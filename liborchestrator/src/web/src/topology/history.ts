@@ -89,10 +89,19 @@ export interface Change {
   found: Difference[];
 }
 
+// A fast failover is recorded at the same moment as the failure, when the old master is no longer a member.
+function withFailures(found: Difference[], before: Members, events: TopologyEvent[], moment: string): Difference[] {
+  const failed = events.filter(({ at, key, isMember, isReachable }) => at === moment && !isMember && !isReachable && before.get(nameOf(key))?.isReachable);
+  return found.map(({ name, text }) => ({ name, text: failed.some(({ key }) => nameOf(key) === name) ? `became unreachable, ${text}` : text }));
+}
+
 // The latest changes, the newest first. A moment at which only a detail changed has no entry.
 export function latestChanges(events: TopologyEvent[], most: number): Change[] {
   const moments = momentsOf(events).slice(-most - 1);
   const members = moments.map((moment) => membersAt(events, moment));
-  const changes = moments.slice(1).map((to, at) => ({ from: moments[at] ?? to, to, found: differences(members[at] ?? new Map(), members[at + 1] ?? new Map()) }));
+  const changes = moments.slice(1).map((to, at) => {
+    const before: Members = members[at] ?? new Map();
+    return { from: moments[at] ?? to, to, found: withFailures(differences(before, members[at + 1] ?? new Map()), before, events, to) };
+  });
   return changes.filter(({ found }) => found.length > 0).reverse();
 }

@@ -53,6 +53,12 @@ test('the list of events has the latest changes, the newest first', () => {
   expect(changes[0]?.found).toEqual([{ name: 'c:3306', text: 'moved below b:3306, replicates again' }]);
 });
 
+test('the list names a failure that was recorded together with its failover', () => {
+  const [change] = latestChanges(failover.slice(0, 7).toSpliced(3, 2), 1);
+  expect(change?.found[0]).toEqual({ name: 'a:3306', text: 'became unreachable, was replaced as the master by b:3306' });
+  expect(latestChanges(failover.slice(0, 7), 1)[0]?.found[0]?.text).toBe('was replaced as the master by b:3306');
+});
+
 test('only a master with a successor was replaced', () => {
   const withDeparture = (name: string) => membersAt([...failover.slice(0, 3), event(2, name, '', { isMember: false })], time(2));
   for (const name of ['a', 'c']) {
