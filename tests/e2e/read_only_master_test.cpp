@@ -71,3 +71,41 @@ TEST_CASE("A downtimed master stays read-only until an operator has it opened, a
   INFO(server.log());
   CHECK(support::wait_until([&] { return takes_writes(servers[1]) || takes_writes(servers[2]); }, 15s));
 }
+
+TEST_CASE("A master stays read-only if a replica was promoted by hand while no node ran, until an operator chooses") {
+  auto layout = e2e::mariadb_star(3);
+  layout.settings = {"read-only=ON", "sync-binlog=1", "innodb-flush-log-at-trx-commit=1"};
+  layout.semi_sync = sandbox::SemiSync::on;
+  sandbox::Topology servers(layout);
+  servers.master().execute("SET GLOBAL read_only = 0");
+  servers.master().execute("CREATE DATABASE shop");
+  e2e::RunningServer server(opening(
+      {{"RecoverMasterClusterFilters", R"(["*"])"}, {"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}}));
+  server.start();
+  REQUIRE(server.discover(servers.master(), 3));
+  REQUIRE(support::wait_until([&] { return contains(server.client({"status"}).output, "semi-sync  yes"); }, 30s));
+
+  server.kill();
+  servers[0].kill();
+  servers[1].execute("STOP REPLICA");
+  servers[1].execute("RESET REPLICA ALL");
+  servers[1].execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF, GLOBAL read_only = OFF");
+  servers[1].execute("CREATE TABLE shop.newer (id INT PRIMARY KEY)");
+  servers[1].kill();
+  servers[0].start();
+  servers[1].start();
+  server.start();
+  const auto problem = servers[1].endpoint() + " may have replaced " + servers[0].endpoint();
+  const bool has_decided =
+      support::wait_until([&] { return contains(server.log(), problem) || takes_writes(servers[0]); }, 30s);
+  INFO(server.log());
+  REQUIRE(has_decided);
+  REQUIRE_FALSE(takes_writes(servers[0]));
+  CHECK_THAT(server.client({"set-writeable", servers[0].endpoint()}).errors, Catch::Contains(problem));
+  CHECK_FALSE(takes_writes(servers[0]));
+
+  const auto chosen = server.client({"set-writeable", servers[1].endpoint(), "--accept-data-loss"});
+  INFO(chosen.errors);
+  CHECK(takes_writes(servers[1]));
+  CHECK_FALSE(takes_writes(servers[0]));
+}

@@ -101,8 +101,10 @@ void Judge::advance() {
   if (are_ackers_readable && group_.pauses.empty() && !downtimed_at_.contains(writer_) &&
       world_.now - group_.elected_at() >= 2s && has_committed_since(world_.now - 1s))
     committing_time_ += World::step;
-  std::erase_if(exceptions_,
-                [&](const Exception& each) { return each.writer == writer_ && each.noticed_at < watched_time_; });
+  // One whose rows are lost already still explains the verdict, also if its writer is the master again.
+  std::erase_if(exceptions_, [&](const Exception& each) {
+    return each.writer == writer_ && each.noticed_at < watched_time_ && (each.rows & ~master.rows).none();
+  });
 }
 
 // A failover waits for a replica that is listed with a former process, unless it is sealed.

@@ -1,2 +1,2 @@
 # The assessment that the safety rules decide on: a part of topology::recovery.
-target_sources(topology_recovery PRIVATE readings.cpp write_facts.cpp)
+target_sources(topology_recovery PRIVATE readings.cpp unseen_successor.cpp write_facts.cpp)

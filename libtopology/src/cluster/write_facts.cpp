@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "cluster/unseen_successor.hpp"
 #include "core/format.hpp"
 #include "core/overloaded.hpp"
 
@@ -80,11 +81,12 @@ Finding compare_heirs(const Readings& readings, const NewerMaster& master) {
 Finding compare_survivors(const IdleMaster& idle) {
   const auto& server = idle.survivors.replicas.back();
   auto missed = recovery::describe_missed_commits(server, idle.master, idle.survivors);
-  if (!missed.empty() || !idle.stays_replica || idle.master.durability != Durability::wait) {
+  if (!missed.empty() || !idle.stays_replica || idle.master.durability == Durability::undeclared) {
     return missed;
   }
-  return format("{} is still a replica, so the next master would lack its commits (Durability is \"wait\"); use {}",
-                server.state.key, idle.survivors.master != nullptr ? "switchover" : "recover");
+  return format("{} is still a replica, so the next master would lack its commits (Durability is \"{}\"); use {}",
+                server.state.key, idle.master.durability == Durability::wait ? "wait" : "lose",
+                idle.survivors.master != nullptr ? "switchover" : "recover");
 }
 
 }  // namespace
@@ -111,6 +113,7 @@ WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, Ow
   }
   if (const auto* const read = std::get_if<OwnPast>(&past)) {
     facts.lost_history_ = find_lost_history(readings, *read);
+    facts.unseen_successor_ = find_unseen_successor(readings, read->holders).value_or(UnseenSuccessor()).problem;
   }
   facts.abandoned_commits_ =
       std::visit(Overloaded{[](Unread) { return Finding(); }, [](NoOtherMaster) { return Finding(""); },

@@ -14,6 +14,7 @@ struct Unread {};
 struct OwnPast {
   recovery::SeenHistory seen;
   std::string restart;  // why its restart may have lost commits; "" if it has not
+  CommitHolders holders{};
 };
 
 // No other server has commits that would be given up, or the caller's failover compares them itself.
@@ -70,6 +71,8 @@ class WriteFacts {
   // The alias that its cluster claims and another one has.
   [[nodiscard]] const Finding& contested_alias() const noexcept { return contested_alias_; }
   [[nodiscard]] const Finding& lost_history() const noexcept { return lost_history_; }
+  // See find_unseen_successor(); "" also if OwnPast was not read.
+  [[nodiscard]] const std::string& unseen_successor() const noexcept { return unseen_successor_; }
   [[nodiscard]] const Finding& abandoned_commits() const noexcept { return abandoned_commits_; }
 
  private:
@@ -81,6 +84,7 @@ class WriteFacts {
   std::vector<Rival> rivals_;
   Finding contested_alias_;
   Finding lost_history_;
+  std::string unseen_successor_;
   Finding abandoned_commits_;
 };
 

@@ -187,12 +187,16 @@ void MasterWatch::discount_cut_off_clients() {
     return;
   }
   const auto& clients = master_.semi_sync_replicas;
-  const auto cut_off = static_cast<std::size_t>(std::ranges::count_if(replicas_, [&](const auto& replica) {
-    return replica->is_cut_off() && std::ranges::count(clients, replica->key()) > 0;
-  }));
-  if (auto& role = last_seen_->semi_sync;
-      cut_off > 0 && clients.size() < cut_off + role.master_wait_for_replica_count) {
-    role.master_clients = static_cast<std::uint32_t>(clients.size() - cut_off);
+  std::uint32_t remaining = 0;
+  bool is_any_cut_off = false;
+  for (const auto& replica : replicas_) {
+    if (std::ranges::count(clients, replica->key()) > 0) {
+      is_any_cut_off = is_any_cut_off || replica->is_cut_off();
+      remaining += replica->was_connected() && !replica->is_cut_off() ? 1 : 0;  // others were attached too late
+    }
+  }
+  if (auto& role = last_seen_->semi_sync; is_any_cut_off && remaining < role.master_wait_for_replica_count) {
+    role.master_clients = remaining;
     history_.amend(*last_seen_);
   }
 }

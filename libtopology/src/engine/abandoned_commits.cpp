@@ -84,13 +84,13 @@ boost::asio::awaitable<recovery::Survivors> read_survivors(Operation& operation,
 
 LastWriterRead read_cluster(Operation& operation, Server& server, LastMaster last) {
   auto& master = operation.server(last.master.key);
-  const bool needs_proof = last.master.durability == Durability::wait;
   const auto read = co_await master.read();
-  if ((read && !master.state.read_only) || (!needs_proof && stays_below(operation, server, master))) {
+  const bool is_declared = last.master.durability != Durability::undeclared;
+  if ((read && !master.state.read_only) || (!is_declared && stays_below(operation, server, master))) {
     co_return cluster::NoOtherMaster();
   }
   const bool is_co_master = read && channel_from(operation, master, server) != nullptr;
-  if (needs_proof && is_co_master && has_source(server)) {
+  if (is_declared && is_co_master && has_source(server)) {
     co_await await_co_master(operation, server, master);
   }
   auto survivors = co_await read_survivors(operation, server, last);

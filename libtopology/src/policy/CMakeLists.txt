@@ -34,6 +34,7 @@ target_sources(topology_supervisor PRIVATE
   recommendations.cpp
   recovery_history.cpp
   readiness_data.cpp
+  readiness_detection.cpp
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp

@@ -6,6 +6,7 @@
 #include "core/format.hpp"
 #include "core/server_start.hpp"
 #include "policy/own_settings.hpp"
+#include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
 
@@ -55,6 +56,31 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
     }
   }
   return master;
+}
+
+std::optional<cluster::UnseenSuccessor> unseen_successor_of(const Node& master, const ClusterRecord& record,
+                                                            const Topology& topology,
+                                                            std::vector<InstanceKey> suspects) {
+  const auto acknowledges = [&](NodeIndex index) { return recovery::is_acknowledging(topology.node(index)); };
+  if (!master.observation->check.last_check_valid) {
+    return std::nullopt;
+  }
+  const bool is_writer = record.last_writer() == master.key();
+  const bool is_restored = is_writer && record.holders.is_restored;
+  const bool is_former_master = !is_writer && record.has_term() && record.find_replica(master.key()) == nullptr;
+  if (master.instance()->read_only
+          ? !is_writer
+          : !(is_restored || is_former_master) || std::ranges::any_of(master.replicas, acknowledges)) {
+    return std::nullopt;
+  }
+  if (is_restored) {
+    suspects.insert(suspects.end(), record.members.begin(), record.members.end());
+  } else if (is_former_master) {
+    suspects = {record.last_writer()};
+  }
+  const auto read = [&topology](const InstanceKey& key) { return cluster::last_probe(topology, key); };
+  return find_unseen_successor(cluster::Readings(topology, master.key(), {}, read),
+                               is_writer ? record.holders : CommitHolders(), suspects);
 }
 
 }  // namespace topology::supervisor

@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "cluster/unseen_successor.hpp"
 #include "policy/failure_scope.hpp"
 #include "topology/recovery/read_only_master.hpp"
 
@@ -14,5 +15,12 @@ namespace topology::supervisor {
 
 // What to open. The uid is left to the caller. Pure.
 [[nodiscard]] recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDetails& details);
+
+// By the latest probes, for a master that cannot commit without help: it is the record's writer and read-only; or no
+// replica acknowledges, and the record comes from a backup or names a writer that this server has never followed.
+[[nodiscard]] std::optional<cluster::UnseenSuccessor> unseen_successor_of(const Node& master,
+                                                                          const ClusterRecord& record,
+                                                                          const Topology& topology,
+                                                                          std::vector<InstanceKey> suspects = {});
 
 }  // namespace topology::supervisor

@@ -7,13 +7,13 @@
 #include <utility>
 
 #include "core/format.hpp"
-#include "detection/receiver_restart.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/intent.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_action.hpp"
 #include "policy/readiness_data.hpp"
+#include "policy/readiness_detection.hpp"
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_path.hpp"
 #include "policy/readiness_rules.hpp"
@@ -24,7 +24,6 @@
 #include "safety/server_ids.hpp"
 #include "topology/problems.hpp"
 #include "topology/remedy.hpp"
-#include "topology/replication_links.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -84,6 +83,7 @@ class Assessment {
       return std::move(result_);
     }
     add_outside_sources();
+    add(unrecognized_writer(master_, facts_.view));
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
@@ -303,21 +303,6 @@ class Assessment {
     }
   }
 
-  // A master counts as dead only after a replica has failed to connect to it.
-  void add_witnesses() {
-    const auto would_connect = [&](NodeIndex index) {
-      const auto& replica = topology_.node(index);
-      const auto* const channel = channel_between(topology_, master_, replica);
-      return channel != nullptr &&
-             (is_started(channel->io_thread) || can_restart_receiver(replica.instance()->version, *channel));
-    };
-    if (std::ranges::none_of(replicas_on_any_channel(master_), would_connect)) {
-      add(Severity::prevents, Kind::not_receiving, master_.key(),
-          "the receivers of all its replicas are stopped, so none could confirm its death",
-          "use start-replica on one of them");
-    }
-  }
-
   void add_reuse(const InstanceKey& successor) {
     const auto has_entries = [](const MemberNote& note) { return !note.may_hold.empty(); };
     if (std::ranges::none_of(facts_.view.record_of(cluster_.id).notes, has_entries)) {
@@ -338,7 +323,7 @@ class Assessment {
     choice_ = choose();
     result_.successor = choice_.successor;
     if (choice_.successor) {
-      add_witnesses();
+      add(missing_witness(master_, facts_));
       add_reuse(*choice_.successor);
       return;
     }

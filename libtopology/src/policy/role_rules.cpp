@@ -7,6 +7,7 @@
 #include "core/format.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/read_only_masters.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
 #include "topology/remedy.hpp"
@@ -240,7 +241,10 @@ class RoleRules {
 }  // namespace
 
 std::vector<Repair> repair_roles(const ClusterState& state) {
-  return state.record.has_term() ? RoleRules(state).run(state.readings.ping) : std::vector<Repair>();
+  if (!state.record.has_term() || unseen_successor_of(*state.master, state.record, *state.view.topology)) {
+    return {};
+  }
+  return RoleRules(state).run(state.readings.ping);
 }
 
 }  // namespace topology::supervisor

@@ -102,6 +102,9 @@ Objections may_take_writes(const cluster::WriteFacts& facts, Occasion occasion,
   if (concerns.abandoned_commits) {
     add_loss(facts.abandoned_commits(), "", found);
   }
+  if (occasion == Occasion::reopening && !facts.unseen_successor().empty()) {
+    found.push_back({Refusal::data_loss, facts.unseen_successor()});
+  }
   if (concerns.lost_history) {
     add_loss(facts.lost_history(), "; replace it with force-master-failover", found);
   }
