@@ -2,6 +2,7 @@
 #include "api/plan_json.hpp"
 
 #include "api/objects.hpp"
+#include "shared/error_names.hpp"
 #include "topology/recovery/certificate_json.hpp"
 
 namespace orchestrator::api {
@@ -41,10 +42,8 @@ void write_statements(JsonWriter& out, const std::vector<topology::operations::S
   out.end_array().key("Tree").text(tree);
 }
 
-// The code is a topology::Errc, or 0 for no error. An error of a store or a hook may have another category.
 void write_error(JsonWriter& out, const topology::Error& error) {
-  const bool is_known = !error.code || error.code.category() == topology::error_category();
-  out.begin_object().key("Code").number(is_known ? error.code.value() : static_cast<int>(topology::Errc::query_failed));
+  out.begin_object().key("Code").text(error_name(error.code));
   out.key("Context").text(error.context).key("Number").number(static_cast<std::int64_t>(error.number));
   out.key("Refusal").text(error.refusal).end_object();
 }

@@ -5,6 +5,7 @@
 #include <boost/json/parse.hpp>
 
 #include "client/fields.hpp"
+#include "shared/error_names.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -29,9 +30,8 @@ Enumeration named(std::string_view name, Enumeration otherwise, std::initializer
 }
 
 topology::Error cause_from(const json::value& from) {
-  const auto code = number_at<int>(from, "Code").value_or(0);
   const auto* const row = std::ranges::find(topology::refusals, text_at(from, "Refusal"), &topology::RefusalRow::name);
-  return {.code = code == 0 ? std::error_code() : std::error_code(code, topology::error_category()),
+  return {.code = error_named(text_at(from, "Code")),
           .context = text_at(from, "Context"),
           .number = number_at<unsigned>(from, "Number").value_or(0),
           .refusal = row == topology::refusals.end() ? std::string_view() : row->name};

@@ -71,6 +71,7 @@ TEST_CASE("A report keeps its members on the way from the leader") {
   std::vector<std::string> steps;
   const auto keep_step = [&](const topology::recovery::StepReport& step) { steps.push_back(step.message); };
   const auto got = blocking(Client::create({.urls = leader.url()}).value()->run(request, keep_step)).value();
+  CHECK_THAT(answer_with(request, sent), Catch::Contains(R"("Cause":{"Code":"unsafe",)"));
   CHECK(got.error == sent.error);
   CHECK(got.replicas.at(0).is_connected);
   CHECK(got.extra_transactions == 7);
