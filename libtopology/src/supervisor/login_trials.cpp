@@ -168,7 +168,9 @@ bool LoginTrials::confirm(const InstanceKey& server) {
     if (trial == cluster.servers.end() || std::ranges::any_of(cluster.servers, is_refused)) {
       continue;
     }
-    if (!trial->is_running && !trial->error.code && Clock::now() < trial->began + trial_interval) {
+    // A login from before the question may also be from before the change of the account.
+    trial->asked = Clock::now() < trial->asked + trial_interval ? trial->asked : Clock::now();
+    if (!trial->is_running && !trial->error.code && trial->began >= trial->asked) {
       return true;
     }
     trial->due = std::min(trial->due, trial->began + shortest_interval);

@@ -36,6 +36,7 @@ class LoginTrials : public std::enable_shared_from_this<LoginTrials> {
     InstanceKey server;
     Clock::time_point began{};
     Clock::time_point due = Clock::time_point::max();  // of a trial out of turn
+    Clock::time_point asked{};                         // when confirm() began to ask for a trial
     bool is_running = false;
     bool is_down = false;  // it has not answered on the detector's connection either, which explains a silence
     // The result of the last trial that has ended:
