@@ -60,6 +60,13 @@ void fill_disks(Scene& scene, const Sites& nodes) {
   for (const auto site : nodes) scene.sites.fill_disk(site);
 }
 
+void check_without_quorum(Scene& scene) {
+  fill_disks(scene, followers(scene));
+  check_claim(scene, "disk is full");
+  const auto log = sandbox::last_lines(scene.sites.node_directory(scene.leader) / "log", 3000);
+  demand(occurrences(log, "is not replaced (unfinished)") < 200, "the recovery is repeated without a pause");
+}
+
 // Open connections go on working.
 void exhaust_descriptors(Scene& scene, pid_t process) {
   rlimit usual{};
@@ -179,15 +186,17 @@ Fault link(std::string_view name, void (*strike)(Scene&)) {
 // clang-format off
 const std::vector<Fault>& broken_links() {
   constexpr auto refused = "could not log in";
+  // MySQL 8.4 may abort when it cannot open a file.
+  constexpr auto refused_or_down = "could not log in|\\(111\\)";
   // The symptom appears with the first server; the leader tries each one every 10 seconds.
   static constexpr std::chrono::seconds all_tried{11};
   static const std::vector<Fault> links{
     link("nothing", [](Scene& s) { check_claim(s, "shop +ok"); }),
     link("disk-of-one-follower", [](Scene& s) { fill_disks(s, {followers(s)[0]}); check_claim(s, "low on disk"); }),
     link("disk-of-leader", [](Scene& s) { fill_disks(s, {s.leader}); await_other_leader(s); check_claim(s, "low on disk"); }),
-    link("disks-of-followers", [](Scene& s) { fill_disks(s, followers(s)); check_claim(s, "disk is full"); }),
-    link("descriptors-of-one-replica", [](Scene& s) { exhaust_replicas(s, {s.replica}); check_claim(s, refused); }),
-    link("descriptors-of-replicas", [](Scene& s) { exhaust_replicas(s, replicas(s)); check_claim(s, refused); }),
+    link("disks-of-followers", check_without_quorum),
+    link("descriptors-of-one-replica", [](Scene& s) { exhaust_replicas(s, {s.replica}); check_claim(s, refused_or_down); }),
+    link("descriptors-of-replicas", [](Scene& s) { exhaust_replicas(s, replicas(s)); check_claim(s, refused_or_down); }),
     link("descriptors-of-leader", [](Scene& s) { exhaust_descriptors(s, s.sites.node_process(s.leader)); await_other_leader(s); check_claim(s, "shop "); }),
     link("grant-on-one-replica", [](Scene& s) { revoke_control(s, {s.replica}); check_claim(s, "lacks privileges"); }),
     link("grant-on-replicas", [](Scene& s) { revoke_control(s, replicas(s)); check_claim(s, "lacks privileges", all_tried); }),
