@@ -143,7 +143,8 @@ Done store_reopening(Operation& operation, Server& master, const std::vector<Ser
     open.revoked = term->writer;  // by check_abandoned_commits()
   }
   if (!master.state.version.is_mariadb() && (known.durability == Durability::wait || term_of(operation, master))) {
-    open.may_have_released = co_await was_shut_down(master);
+    const bool excludes_shutdown = co_await has_log_ending_in_commit(master);
+    open.may_have_released = !excludes_shutdown;
   }
   recovery::TermEvent event = std::move(open);
   auto done = Result<void>();

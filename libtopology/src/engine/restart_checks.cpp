@@ -1,6 +1,7 @@
 // Compares the server with what the cluster's record has noted of its former process.
 #include "engine/restart_checks.hpp"
 
+#include "binlog/event.hpp"
 #include "core/format.hpp"
 #include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
@@ -39,25 +40,33 @@ boost::asio::awaitable<std::string> describe_restore(Operation& operation, Serve
                            : format("seems to be restored from a backup beside its old binary logs: {}", change);
 }
 
-}  // namespace
-
-// A shutdown ends the binary log with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
-boost::asio::awaitable<bool> was_shut_down(Server& server) {
-  constexpr std::uint64_t stop_event_bytes = 23;  // with its checksum
+// Whether the binary log file with the server's last transaction ends with this event; false after an error. Each start
+// begins a new file. The event is not found in an encrypted file, or without checksums.
+boost::asio::awaitable<bool> ends_with_event(Server& server, std::string_view type, std::uint64_t bytes) {
   const std::string listing = "SHOW BINARY LOGS";
   const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
-  // Each start begins a new file. The process that logged the last transaction decides.
   for (auto at = files ? files->size() : 0; at-- > 0;) {
     const std::string name(files->row(at).text("Log_name"));
-    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(stop_event_bytes);
+    const auto size = files->row(at).number<std::uint64_t>("File_size").value_or(bytes);
     const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, name);
     if (!before || !before->united(server.state.purged).contains(recovery::logged_by(server.state)) || at == 0) {
-      const mysql::LogRange end{{name, size - stop_event_bytes}, "", 1};
+      const mysql::LogRange end{{name, size - bytes}, "", 1};
       const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
-      co_return last && !last->empty() && last->front().type == "Stop";
+      co_return last && !last->empty() && last->front().type == type;
     }
   }
   co_return false;
+}
+
+// A shutdown ends the file with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
+boost::asio::awaitable<bool> was_shut_down(Server& server) {
+  return ends_with_event(server, "Stop", binlog::header_bytes + binlog::checksum_bytes);
+}
+
+}  // namespace
+
+boost::asio::awaitable<bool> has_log_ending_in_commit(Server& server) {
+  return ends_with_event(server, "Xid", binlog::header_bytes + sizeof(std::uint64_t) + binlog::checksum_bytes);
 }
 
 boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,

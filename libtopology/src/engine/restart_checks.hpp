@@ -10,8 +10,8 @@ namespace topology::operations {
 [[nodiscard]] boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
                                                                                 mysql::Deadline deadline);
 
-// The process that logged the server's last transaction has ended with a clean shutdown. False after an error.
-[[nodiscard]] boost::asio::awaitable<bool> was_shut_down(Server& server);
+// No shutdown has followed the server's last transaction. False also if that cannot be shown.
+[[nodiscard]] boost::asio::awaitable<bool> has_log_ending_in_commit(Server& server);
 
 // The server's present process has been seen as a master.
 [[nodiscard]] bool has_run_since_it_was_master(const Operation& operation, const Server& server);

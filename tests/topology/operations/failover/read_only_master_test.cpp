@@ -64,6 +64,33 @@ TEST_CASE("A master that has restarted read-only is opened and published") {
   CHECK(next.publication.published.size() == 1);
 }
 
+TEST_CASE("A MySQL master that was shut down keeps its log as the baseline, also if the log has no checksums") {
+  auto layout = of_flavour(sandbox::star(2));
+  layout.nodes[0].settings = {"read-only=ON", "binlog-checksum=NONE", "sync-binlog=1"};
+  sandbox::Topology servers(layout);
+  servers.master().execute("CREATE DATABASE shop");
+  servers.master().execute("CREATE TABLE shop.t (id INT PRIMARY KEY)");
+  servers.master().execute("INSERT INTO shop.t VALUES (1)");
+  REQUIRE(servers.wait_caught_up(servers.master(), 20s));
+  servers.master().restart();
+  auto master = master_of(servers);
+  master.durability = topology::Durability::wait;
+  master.holders.wait_count = 1;
+  std::optional<topology::CommitHolders> recorded;
+  auto options = recovery_options();
+  options.record_holders = [&](topology::InstanceKey,
+                               topology::CommitHolders holders) -> boost::asio::awaitable<topology::Result<void>> {
+    recorded = std::move(holders);
+    co_return topology::Result<void>();
+  };
+  Recovery recovery;
+  const auto report = recovery.loop.run(topology::recovery::open_master(
+      std::move(master), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
+  INFO(timeline(report));
+  REQUIRE(recorded);
+  CHECK(recorded->baseline.empty() == !is_mysql);  // a shutdown of MariaDB releases no commit
+}
+
 TEST_CASE("A master that lacks the history of its replicas is not opened") {
   sandbox::Topology servers(of_flavour(sandbox::star(4)));
   servers.master().execute("CREATE DATABASE early");
