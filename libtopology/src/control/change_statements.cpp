@@ -230,9 +230,9 @@ ControlStatements inject_statements(const MysqlGtidSet& gtids) {
 ControlStatements clone_statements(const CloneFrom& clone) {
   constexpr unsigned restart_failed = 3707;
   const auto& [host, port] = clone.donor;
+  const auto donor = format("{}@{}:{}", mysql::quoted(clone.credentials.user), mysql::quoted(host), port);
   const auto text = [&](const std::string& password) {
-    return format("CLONE INSTANCE FROM {}@{}:{} IDENTIFIED BY {}", mysql::quoted(clone.credentials.user),
-                  mysql::quoted(host), port, password);
+    return format("CLONE INSTANCE FROM {} IDENTIFIED BY {}", donor, password);
   };
   return {{.text = "SET GLOBAL clone_valid_donor_list = " + mysql::quoted(format("{}:{}", host, port)),
            .need = Need::variables},

@@ -133,7 +133,11 @@ ControlStatements failover_settings_statements(const ServerVersion& version, con
 
 ControlStatements role_origin_statements(const ServerVersion& version) {
   const auto text = version.is_mariadb() ? "" : read_only_statement(version);
-  return text.empty() ? ControlStatements() : ControlStatements{{.text = std::string(text)}};
+  ControlStatements statements;
+  if (!text.empty()) {
+    statements.push_back({.text = std::string(text)});
+  }
+  return statements;
 }
 
 // Persisting read_only = 0 lets a dead master come back writable, so it is done only where the operator persists roles.
