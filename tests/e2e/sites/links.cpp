@@ -76,7 +76,11 @@ void exhaust_descriptors(Scene& scene, pid_t process) {
   scene.follow_ups.emplace_back([process, usual] { ::prlimit(process, RLIMIT_NOFILE, &usual, nullptr); });
 }
 
-void exhaust_replicas(Scene& scene, const Sites& servers) {
+void check_exhausted_replicas(Scene& scene, const Sites& servers) {
+  if (scene.sites.pick("mariadb", "mysql") == "mysql") {
+    say("not tried: without a free descriptor, MySQL 8.4 ends within seconds");
+    return;
+  }
   for (const auto site : servers) {
     exhaust_descriptors(scene, scene.sites.server(site).pid());
     // A server that has failed to open its own files needs a restart.
@@ -85,6 +89,7 @@ void exhaust_replicas(Scene& scene, const Sites& servers) {
       scene.sites.start({database_host(site)});
     });
   }
+  check_claim(scene, "could not log in");
 }
 
 void revoke_control(Scene& scene, const Sites& servers) {
@@ -186,8 +191,6 @@ Fault link(std::string_view name, void (*strike)(Scene&)) {
 // clang-format off
 const std::vector<Fault>& broken_links() {
   constexpr auto refused = "could not log in";
-  // MySQL 8.4 may abort when it cannot open a file.
-  constexpr auto refused_or_down = "could not log in|\\(111\\)";
   // The symptom appears with the first server; the leader tries each one every 10 seconds.
   static constexpr std::chrono::seconds all_tried{11};
   static const std::vector<Fault> links{
@@ -195,8 +198,8 @@ const std::vector<Fault>& broken_links() {
     link("disk-of-one-follower", [](Scene& s) { fill_disks(s, {followers(s)[0]}); check_claim(s, "low on disk"); }),
     link("disk-of-leader", [](Scene& s) { fill_disks(s, {s.leader}); await_other_leader(s); check_claim(s, "low on disk"); }),
     link("disks-of-followers", check_without_quorum),
-    link("descriptors-of-one-replica", [](Scene& s) { exhaust_replicas(s, {s.replica}); check_claim(s, refused_or_down); }),
-    link("descriptors-of-replicas", [](Scene& s) { exhaust_replicas(s, replicas(s)); check_claim(s, refused_or_down); }),
+    link("descriptors-of-one-replica", [](Scene& s) { check_exhausted_replicas(s, {s.replica}); }),
+    link("descriptors-of-replicas", [](Scene& s) { check_exhausted_replicas(s, replicas(s)); }),
     link("descriptors-of-leader", [](Scene& s) { exhaust_descriptors(s, s.sites.node_process(s.leader)); await_other_leader(s); check_claim(s, "shop "); }),
     link("grant-on-one-replica", [](Scene& s) { revoke_control(s, {s.replica}); check_claim(s, "lacks privileges"); }),
     link("grant-on-replicas", [](Scene& s) { revoke_control(s, replicas(s)); check_claim(s, "lacks privileges", all_tried); }),
