@@ -26,6 +26,11 @@ if(TARGET orchestrator AND ORCHESTRATOR_MYSQL_CLIENT STREQUAL mariadb)
     "${PROJECT_BINARY_DIR}" "$<TARGET_FILE:$<TARGET_PROPERTY:e2e_failover_test,orchestrator_program>>" ${options})
 endif()
 
+# Each makes a build of its own, beside this one.
+foreach(name IN ITEMS newest_toolchain arm64)
+  orchestrator_add_long_test(${name} "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}")
+endforeach()
+
 # Kubernetes: they need root and ./dev setup --kubernetes --mysql 5.7.20,8.4.2.
 if(TARGET orchestrator AND TARGET orchestrator-client AND TARGET kvstore_kubernetes_test)
   function(orchestrator_add_kubernetes_test name script)

@@ -2,7 +2,6 @@
 #include "sandbox/data_template.hpp"
 
 #include <fcntl.h>
-#include <linux/fs.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
@@ -50,7 +49,9 @@ void clone_file(const fs::path& source, const fs::path& target) {
   struct stat attributes{};
   if (fstat(from.number(), &attributes) != 0) throw_errno("cannot stat " + source.string());
   const Descriptor to(target, O_WRONLY | O_CREAT | O_EXCL, attributes.st_mode & 0777U);
-  if (ioctl(to.number(), FICLONE, from.number()) == 0) return;
+  // FICLONE of <linux/fs.h>, which conflicts with <sys/mount.h> in older C libraries.
+  constexpr unsigned long clone_file = _IOW(0x94, 9, int);
+  if (ioctl(to.number(), clone_file, from.number()) == 0) return;
   for (auto left = attributes.st_size; left > 0;) {
     const auto copied = copy_file_range(from.number(), nullptr, to.number(), nullptr, static_cast<size_t>(left), 0);
     if (copied < 0 && errno != EINTR) {
