@@ -97,6 +97,7 @@ TEST_CASE("A restored group promotes no replica under Durability wait until it h
   require_done(group.command(2, {"restore", file}));
   group.start();
   REQUIRE(logs(shop.server(), "since orchestrator's state was restored"));
+  REQUIRE(logs(shop.server(), "is not replaced (no-successor)"));  // a command is refused while that attempt runs
   CHECK_FALSE(shop.is_writable(1));
   require_done(group.client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
   CHECK(shop.is_writable(1));
