@@ -5,12 +5,6 @@ add_library(orchestrator::boost ALIAS orchestrator_boost)
 target_compile_features(orchestrator_boost PUBLIC cxx_std_20)
 set_target_properties(orchestrator_boost PROPERTIES EXPORT_NAME boost POSITION_INDEPENDENT_CODE ON)
 target_compile_definitions(orchestrator_boost PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION)
-# This too must be the same in a whole program, so it cannot be private. It changes return types without changing the
-# symbols (BOOST_ASIO_SYNC_OP_VOID in boost/asio/detail/config.hpp), and a mixed program links and then crashes.
-option(ORCHESTRATOR_ASIO_DEPRECATED "Keep the deprecated names of Asio, such as io_service, for your own code" OFF)
-if(NOT ORCHESTRATOR_ASIO_DEPRECATED)
-  target_compile_definitions(orchestrator_boost PUBLIC BOOST_ASIO_NO_DEPRECATED)
-endif()
 target_link_libraries(orchestrator_boost PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
 if(ORCHESTRATOR_SANITIZE)
   target_compile_options(orchestrator_boost PRIVATE -fsanitize=${ORCHESTRATOR_SANITIZE} -fno-omit-frame-pointer)
@@ -19,7 +13,10 @@ endif()
 # The headers that the users of every library get.
 set(common_headers "${PROJECT_SOURCE_DIR}/libnet/include")
 target_sources(orchestrator_boost PUBLIC FILE_SET HEADERS BASE_DIRS "${common_headers}"
-  FILES "${common_headers}/orchestrator/blocking.hpp" "${common_headers}/orchestrator/version.hpp")
+  FILES "${common_headers}/orchestrator/asio_return_types.hpp" "${common_headers}/orchestrator/blocking.hpp"
+    "${common_headers}/orchestrator/version.hpp")
+target_compile_options(orchestrator_boost INTERFACE
+  "$<$<IN_LIST:BOOST_ASIO_NO_DEPRECATED,$<TARGET_PROPERTY:COMPILE_DEFINITIONS>>:-includeorchestrator/asio_return_types.hpp>")
 install(TARGETS orchestrator_boost EXPORT orchestrator-targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}"
   FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}")
 

@@ -31,7 +31,7 @@ touch "$work"/prefix/{include/mariadb/mariadb_version.h,lib/mariadb/libmariadb.s
 configure topology topology -DCMAKE_PREFIX_PATH="$work/prefix" || fail 'topology alone'
 [[ $(cached topology MARIADB_LIBRARY) == "$work"/prefix/* ]] || fail 'the library is not that of the header'
 
-configure client client -DORCHESTRATOR_ASIO_DEPRECATED=ON || fail 'client alone'
+configure client client || fail 'client alone'
 ! grep -rE 'BOOST_(ASIO|BEAST)_(NO|DISABLE)_' "$work"/client/{pkgconfig,compile_commands.json} || fail 'a part of Boost is removed'
 configure node node || fail 'node alone'
 ! configure unknown key-value || fail 'an unknown library is accepted'
