@@ -69,6 +69,16 @@ sub check_owners {
   }
 }
 
+# The compiler does not notice an enumerator that its description lacks, and topology::enum_name() relies on the order.
+sub check_descriptions {
+  my ($code) = @_;
+  while ($code =~ /\benum class (\w+)[\w :]* \{([^}]*)\};\s*BOOST_DESCRIBE_(?:NESTED_)?ENUM\(\1,([^)]*)\)/g) {
+    my ($line, $defined, $described) = (CoAwait::line_at($code, $-[3]), $2, $3);
+    report($line, 'described-enum', 'the description must list every enumerator, in order')
+      if join(' ', $defined =~ /\w+/g) ne join(' ', $described =~ /\w+/g);
+  }
+}
+
 sub check_name {
   my ($name) = @_;
   $name =~ s/\..*//;
@@ -84,6 +94,7 @@ sub check_file {
   check_text($text, $code);
   check_awaits($code);
   check_owners($code);
+  check_descriptions($code);
   return $text;
 }
 

@@ -1,7 +1,6 @@
 // The health of a cluster, as `orchestrator-client status` prints it.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -9,6 +8,7 @@
 #include <vector>
 
 #include "topology/cluster_info.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/remedy.hpp"
 #include "topology/supervisor/members.hpp"
 
@@ -16,7 +16,9 @@ namespace orchestrator {
 
 struct ClusterHealth {
   enum class Level { ok, notice, warning, critical };
+  BOOST_DESCRIBE_NESTED_ENUM(Level, ok, notice, warning, critical)
   enum class Answer { unknown, yes, no, not_applicable };
+  BOOST_DESCRIBE_NESTED_ENUM(Answer, unknown, yes, no, not_applicable)
 
   // Kinds, stages, aspects and codes are texts, since a group of a later release may have more of them.
 
@@ -73,14 +75,14 @@ struct ClusterHealth {
 };
 
 // In the order of the enumerators.
-inline constexpr auto health_level_names = std::to_array<std::string_view>({"ok", "notice", "warning", "critical"});
-inline constexpr auto health_answer_names = std::to_array<std::string_view>({"unknown", "yes", "no", "not-applicable"});
+inline constexpr auto health_level_names = topology::enum_names<ClusterHealth::Level>;
+inline constexpr auto health_answer_names = topology::enum_names<ClusterHealth::Answer>;
 
 [[nodiscard]] constexpr std::string_view name_of(ClusterHealth::Level level) {
-  return health_level_names.at(static_cast<std::size_t>(level));
+  return topology::enum_name(level);
 }
 [[nodiscard]] constexpr std::string_view name_of(ClusterHealth::Answer answer) {
-  return health_answer_names.at(static_cast<std::size_t>(answer));
+  return topology::enum_name(answer);
 }
 [[nodiscard]] constexpr std::string_view to_string(ClusterHealth::Level level) {
   return name_of(level);

@@ -58,27 +58,7 @@ std::string text_of(const std::vector<state::RecoveryStep>& live_steps, topology
 }  // namespace
 
 std::string_view to_string(Topic topic) noexcept {
-  switch (topic) {
-    case Topic::topology:
-      return "topology";
-    case Topic::findings:
-      return "findings";
-    case Topic::recoveries:
-      return "recoveries";
-    case Topic::annotations:
-      return "annotations";
-    case Topic::group:
-      return "group";
-    case Topic::stores:
-      return "stores";
-    case Topic::audit:
-      return "audit";
-    case Topic::progress:
-      return "progress";
-    case Topic::state:
-      return "state";
-  }
-  return "";
+  return topology::enum_name(topic);
 }
 
 void ChangeFeed::note(Topic topic) {

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "api/services.hpp"
+#include "topology/enum_names.hpp"
 
 namespace orchestrator::api {
 
@@ -27,6 +28,7 @@ enum class Topic : std::uint8_t {
   progress,     // what running recoveries do, and for how many seconds they have
   state,        // anything that the group records, such as the history of clusters
 };
+BOOST_DESCRIBE_ENUM(Topic, topology, findings, recoveries, annotations, group, stores, audit, progress, state)
 inline constexpr std::size_t topic_count = 9;
 [[nodiscard]] std::string_view to_string(Topic topic) noexcept;
 

@@ -257,31 +257,7 @@ class Examination {
 }  // namespace
 
 std::string_view to_string(Kind kind) noexcept {
-  switch (kind) {
-    case Kind::no_leader:
-      return "no-leader";
-    case Kind::second_group:
-      return "second-group";
-    case Kind::silent_member:
-      return "silent-member";
-    case Kind::forwarding:
-      return "forwarding";
-    case Kind::unlisted_voter:
-      return "unlisted-voter";
-    case Kind::other_settings:
-      return "other-settings";
-    case Kind::login_refused:
-      return "login-refused";
-    case Kind::certificate_expiry:
-      return "certificate-expiry";
-    case Kind::low_space:
-      return "low-space";
-    case Kind::no_quorum:
-      return "no-quorum";
-    case Kind::not_a_member:
-      return "not-a-member";
-  }
-  return "";
+  return topology::enum_name(kind);
 }
 
 std::string_view to_string(Severity severity) noexcept {

@@ -2,7 +2,6 @@
 // all show this one report.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "api/objects.hpp"
+#include "topology/enum_names.hpp"
 
 namespace orchestrator::api {
 
@@ -27,6 +27,8 @@ struct GroupFinding {
     certificate_expiry,
     no_quorum,  // the leader, or a majority of the voters, cannot write
   };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, no_leader, second_group, silent_member, forwarding, unlisted_voter, not_a_member,
+                             low_space, other_settings, login_refused, certificate_expiry, no_quorum)
   enum class Severity { warning, error };
 
   Kind kind = Kind::no_leader;
@@ -35,12 +37,6 @@ struct GroupFinding {
   std::string message{};
   std::string remedy{};
 };
-
-inline constexpr std::array group_finding_kinds{
-    GroupFinding::Kind::no_leader,          GroupFinding::Kind::second_group,   GroupFinding::Kind::silent_member,
-    GroupFinding::Kind::forwarding,         GroupFinding::Kind::unlisted_voter, GroupFinding::Kind::not_a_member,
-    GroupFinding::Kind::low_space,          GroupFinding::Kind::other_settings, GroupFinding::Kind::login_refused,
-    GroupFinding::Kind::certificate_expiry, GroupFinding::Kind::no_quorum};
 
 [[nodiscard]] std::string_view to_string(GroupFinding::Kind kind) noexcept;          // "no-leader" …
 [[nodiscard]] std::string_view to_string(GroupFinding::Severity severity) noexcept;  // "warning", "error"

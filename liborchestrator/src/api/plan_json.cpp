@@ -8,18 +8,6 @@
 namespace orchestrator::api {
 namespace {
 
-std::string_view to_string(RecoveryOutcome::End end) {
-  switch (end) {
-    case RecoveryOutcome::End::not_attempted:
-      return "not-attempted";
-    case RecoveryOutcome::End::no_successor:
-      return "no-successor";
-    case RecoveryOutcome::End::recovered:
-      return "recovered";
-  }
-  return "";
-}
-
 void write_steps(JsonWriter& out, const std::vector<topology::recovery::StepReport>& steps) {
   out.key("Steps").begin_array();
   for (const auto& step : steps) {
@@ -49,7 +37,7 @@ void write_error(JsonWriter& out, const topology::Error& error) {
 }
 
 void write_outcome(JsonWriter& out, const topology::InstanceKey& failed, const RecoveryOutcome& outcome) {
-  out.begin_object().key("Outcome").text(to_string(outcome.end)).key("FailedKey");
+  out.begin_object().key("Outcome").text(topology::enum_name(outcome.end)).key("FailedKey");
   write_optional_key(out, failed);
   write_optional_key(out.key("SuccessorKey"), outcome.successor.value_or(topology::InstanceKey{}));
   out.key("UID").text(outcome.uid).key("Message").text(outcome.message);

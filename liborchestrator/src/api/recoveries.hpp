@@ -11,6 +11,7 @@
 
 #include "state/records.hpp"
 #include "topology/analysis.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/error.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/operations/request.hpp"
@@ -30,6 +31,7 @@ enum class RecoveryCommand {
   force_master_failover,  // as if the master were dead
   force_master_takeover,  // the same, and the candidate takes its place
 };
+BOOST_DESCRIBE_ENUM(RecoveryCommand, recover, recover_lite, force_master_failover, force_master_takeover)
 
 // "recover", "force-master-failover" …, as routes, client commands and hooks ({command}) say it.
 [[nodiscard]] std::string_view to_string(RecoveryCommand command) noexcept;
@@ -57,6 +59,7 @@ struct RecoveryOutcome {
     no_successor,   // attempted, and nobody took the failed instance's place
     recovered,      // of a dry run: there would be a successor
   };
+  BOOST_DESCRIBE_NESTED_ENUM(End, not_attempted, no_successor, recovered)
   End end = End::not_attempted;
   std::optional<topology::InstanceKey> successor{};     // set when recovered
   std::string uid{};                                    // in the state; "" of a dry run, or when nothing was recorded

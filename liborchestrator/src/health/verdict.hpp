@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "topology/analysis.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/supervisor/readiness.hpp"
 #include "views/store_status.hpp"
 
@@ -19,9 +20,12 @@ enum class Protection {
   lost,
   acknowledged,  // lost, and an operator has accepted that
 };
+BOOST_DESCRIBE_ENUM(Protection, none, active, suspended, lost, acknowledged)
 
 struct HealthProblem {
   enum class Aspect { writes, fencing, endpoints, protection, failover, replication, durability, settings, switchover };
+  BOOST_DESCRIBE_NESTED_ENUM(Aspect, writes, fencing, endpoints, protection, failover, replication, durability,
+                             settings, switchover)
   Aspect aspect = Aspect::writes;
   topology::Severity severity = topology::Severity::warning;
   std::string code{};                // an analysis code, the kind of a readiness point, or a word like those
@@ -40,7 +44,9 @@ struct HealthProblem {
 
 struct HealthVerdict {
   enum class Answer { yes, no, unknown, not_applicable };
+  BOOST_DESCRIBE_NESTED_ENUM(Answer, yes, no, unknown, not_applicable)
   enum class Durability { semi_sync, degraded, asynchronous, unknown };
+  BOOST_DESCRIBE_NESTED_ENUM(Durability, semi_sync, degraded, asynchronous, unknown)
   // For orchestrator_failover_readiness.
   enum class FailoverState { ready, not_ready, recovered, exempt };
 

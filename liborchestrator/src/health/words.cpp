@@ -45,71 +45,19 @@ std::string describe_work(const topology::supervisor::PlannedAction& work) {
 }
 
 std::string_view name_of(Protection protection) {
-  switch (protection) {
-    case Protection::none:
-      return "none";
-    case Protection::active:
-      return "active";
-    case Protection::suspended:
-      return "suspended";
-    case Protection::lost:
-      return "lost";
-    case Protection::acknowledged:
-      return "acknowledged";
-  }
-  return "";
+  return topology::enum_name(protection);
 }
 
 std::string_view name_of(HealthProblem::Aspect aspect) {
-  switch (aspect) {
-    case HealthProblem::Aspect::writes:
-      return "writes";
-    case HealthProblem::Aspect::fencing:
-      return "fencing";
-    case HealthProblem::Aspect::endpoints:
-      return "endpoints";
-    case HealthProblem::Aspect::protection:
-      return "protection";
-    case HealthProblem::Aspect::failover:
-      return "failover";
-    case HealthProblem::Aspect::replication:
-      return "replication";
-    case HealthProblem::Aspect::durability:
-      return "durability";
-    case HealthProblem::Aspect::settings:
-      return "settings";
-    case HealthProblem::Aspect::switchover:
-      return "switchover";
-  }
-  return "";
+  return topology::enum_name(aspect);
 }
 
 std::string_view name_of(HealthVerdict::Answer answer) {
-  switch (answer) {
-    case HealthVerdict::Answer::yes:
-      return "yes";
-    case HealthVerdict::Answer::no:
-      return "no";
-    case HealthVerdict::Answer::unknown:
-      return "unknown";
-    case HealthVerdict::Answer::not_applicable:
-      return "not-applicable";
-  }
-  return "";
+  return topology::enum_name(answer);
 }
 
 std::string_view name_of(HealthVerdict::Durability durability) {
-  switch (durability) {
-    case HealthVerdict::Durability::semi_sync:
-      return "semi-sync";
-    case HealthVerdict::Durability::degraded:
-      return "degraded";
-    case HealthVerdict::Durability::asynchronous:
-      return "asynchronous";
-    case HealthVerdict::Durability::unknown:
-      return "unknown";
-  }
-  return "";
+  return topology::enum_name(durability);
 }
 
 std::string_view possible_loss(HealthVerdict::Durability durability) {

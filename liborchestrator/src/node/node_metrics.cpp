@@ -44,9 +44,9 @@ void add_group(NodeFigures& figures, const group::GroupStatus& status) {
 
 void add_report(NodeFigures& figures, const api::GroupReport& report) {
   figures.failure_tolerance = report.failure_tolerance;
-  for (const auto kind : api::group_finding_kinds) {
-    const auto found = std::ranges::count(report.findings, kind, &api::GroupFinding::kind);
-    figures.group_findings.emplace_back(to_string(kind), static_cast<std::size_t>(found));
+  for (const auto name : topology::enum_names<api::GroupFinding::Kind>) {
+    const auto found = std::ranges::count(report.findings, name, [](const auto& each) { return to_string(each.kind); });
+    figures.group_findings.emplace_back(name, static_cast<std::size_t>(found));
   }
 }
 

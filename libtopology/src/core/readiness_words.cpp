@@ -6,27 +6,7 @@
 namespace topology::supervisor {
 
 std::string_view to_string(Blocker::Kind kind) noexcept {
-  switch (kind) {
-    case Blocker::Kind::global_switch:
-      return "global-switch";
-    case Blocker::Kind::filter:
-      return "filter";
-    case Blocker::Kind::downtime:
-      return "downtime";
-    case Blocker::Kind::recent_recovery:
-      return "recent-recovery";
-    case Blocker::Kind::running_recovery:
-      return "running-recovery";
-    case Blocker::Kind::missing_grants:
-      return "missing-grants";
-    case Blocker::Kind::not_actionable:
-      return "not-actionable";
-    case Blocker::Kind::too_many_recoveries:
-      return "too-many-recoveries";
-    case Blocker::Kind::state_unavailable:
-      return "state-unavailable";
-  }
-  return "";
+  return enum_name(kind);
 }
 
 using Kind = ReadinessPoint::Kind;
@@ -34,19 +14,10 @@ using Kind = ReadinessPoint::Kind;
 using Severity = ReadinessPoint::Severity;
 
 std::string_view to_string(Severity severity) noexcept {
-  switch (severity) {
-    case Severity::prevents:
-      return "prevents";
-    case Severity::weakens:
-      return "weakens";
-    case Severity::unknown:
-      return "unknown";
-    case Severity::note:
-      return "note";
-  }
-  return "";
+  return enum_name(severity);
 }
 
+// Boost.Describe takes at most 52 enumerators.
 std::string_view to_string(Kind kind) noexcept {
   switch (kind) {
     case Kind::global_switch:
@@ -172,33 +143,11 @@ std::string_view to_string(Kind kind) noexcept {
 }
 
 std::string_view to_string(Hold::Kind kind) noexcept {
-  switch (kind) {
-    case Hold::Kind::global_switch:
-      return "global-switch";
-    case Hold::Kind::pause:
-      return "pause";
-    case Hold::Kind::downtime:
-      return "downtime";
-    case Hold::Kind::maintenance:
-      return "maintenance";
-    case Hold::Kind::drain:
-      return "drain";
-  }
-  return "";
+  return enum_name(kind);
 }
 
 std::string_view to_string(PlannedAction::Stage stage) noexcept {
-  switch (stage) {
-    case PlannedAction::Stage::running:
-      return "running";
-    case PlannedAction::Stage::due:
-      return "due";
-    case PlannedAction::Stage::held:
-      return "held";
-    case PlannedAction::Stage::failed:
-      return "failed";
-  }
-  return "";
+  return enum_name(stage);
 }
 
 bool is_intended(Kind kind) noexcept {

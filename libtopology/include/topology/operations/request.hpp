@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "topology/binlog_coordinates.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/refusal.hpp"
@@ -93,6 +94,7 @@ struct Request {
 }
 // `any` rewinds the server if that is possible, and copies its master otherwise.
 enum class RebuildMethod { any, rewind, copy };
+BOOST_DESCRIBE_ENUM(RebuildMethod, any, rewind, copy)
 [[nodiscard]] std::string_view to_string(RebuildMethod method) noexcept;
 // Supervisor finds the master by itself; run() needs it as Request::destination.
 [[nodiscard]] inline Request rebuild(InstanceKey server, RebuildMethod method = RebuildMethod::any) {
@@ -116,6 +118,7 @@ enum class End {
   partial,     // see Report::errors and Report::replicas
   unfinished,  // the journal says what is left to do or undo
 };
+BOOST_DESCRIBE_ENUM(End, done, refused, undone, partial, unfinished)
 
 [[nodiscard]] std::string_view to_string(End end) noexcept;
 
@@ -127,6 +130,7 @@ enum class RefusalKind {
   unsafe,       // unsafe or impossible for the servers as they are: Errc::unsafe, wrong_server or query_failed
   unreachable,  // a server or the store cannot be used: the code of that failure, such as Errc::connection_failed
 };
+BOOST_DESCRIBE_ENUM(RefusalKind, none, argument, busy, unsafe, unreachable)
 
 [[nodiscard]] std::string_view to_string(RefusalKind kind) noexcept;
 

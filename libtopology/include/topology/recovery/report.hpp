@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "topology/durability.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/recovery/certificate.hpp"
 #include "topology/recovery/choice.hpp"
 
@@ -35,6 +36,8 @@ enum class Step {
   finish,         // the claim ends
   post_hooks,
 };
+BOOST_DESCRIBE_ENUM(Step, claim, save_evidence, detection_hooks, pre_hooks, fence, freeze, choose, apply, catch_up,
+                    look_again, promote, publish, repoint, forget_source, thaw, finish, post_hooks)
 
 // "claim", "save-evidence" …: as journals and people see it.
 [[nodiscard]] std::string_view to_string(Step step) noexcept;
@@ -59,6 +62,7 @@ enum class RecoveryEnd {
   unfinished,  // nothing more was done or undone here: another program, or this one later, goes on from the journal
   failed,      // see errors
 };
+BOOST_DESCRIBE_ENUM(RecoveryEnd, recovered, refused, outdated, master_is_alive, no_successor, unfinished, failed)
 
 // "recovered", "refused" …
 [[nodiscard]] std::string_view to_string(RecoveryEnd end) noexcept;

@@ -1,13 +1,13 @@
 // The state of each server that belongs to a cluster.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "topology/enum_names.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/remedy.hpp"
 
@@ -16,6 +16,7 @@ namespace topology::supervisor {
 // A server stays a member until it is forgotten, joins another cluster, or gets an alias of its own.
 struct MemberStatus {
   enum class Role { none, master, replica, old_master };
+  BOOST_DESCRIBE_NESTED_ENUM(Role, none, master, replica, old_master)
   // If several apply, the first one counts; `joining` takes the place of `outside`.
   enum class State {
     unknown,     // it has not been probed recently
@@ -33,7 +34,10 @@ struct MemberStatus {
     ok,
     joining,  // it is being added, and has not replicated yet
   };
+  BOOST_DESCRIBE_NESTED_ENUM(State, unknown, rebuilding, incomplete, drained, downtimed, unreachable, diverged, outside,
+                             broken, writable, stopped, lagging, ok, joining)
   enum class SemiSync { off, source, replica };
+  BOOST_DESCRIBE_NESTED_ENUM(SemiSync, off, source, replica)
 
   InstanceKey key{};
   Role role = Role::none;
@@ -52,20 +56,18 @@ struct MemberStatus {
 };
 
 // In the order of the enumerators.
-inline constexpr auto member_role_names = std::to_array<std::string_view>({"none", "master", "replica", "old-master"});
-inline constexpr auto member_state_names = std::to_array<std::string_view>(
-    {"unknown", "rebuilding", "incomplete", "drained", "downtimed", "unreachable", "diverged", "outside", "broken",
-     "writable", "stopped", "lagging", "ok", "joining"});
-inline constexpr auto member_semi_sync_names = std::to_array<std::string_view>({"off", "source", "replica"});
+inline constexpr auto member_role_names = enum_names<MemberStatus::Role>;
+inline constexpr auto member_state_names = enum_names<MemberStatus::State>;
+inline constexpr auto member_semi_sync_names = enum_names<MemberStatus::SemiSync>;
 
 [[nodiscard]] constexpr std::string_view to_string(MemberStatus::Role role) {
-  return member_role_names.at(static_cast<std::size_t>(role));
+  return enum_name(role);
 }
 [[nodiscard]] constexpr std::string_view to_string(MemberStatus::State state) {
-  return member_state_names.at(static_cast<std::size_t>(state));
+  return enum_name(state);
 }
 [[nodiscard]] constexpr std::string_view to_string(MemberStatus::SemiSync role) {
-  return member_semi_sync_names.at(static_cast<std::size_t>(role));
+  return enum_name(role);
 }
 
 // Whether a downtime with this reason was set by a drain.

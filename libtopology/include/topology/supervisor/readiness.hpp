@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "topology/cluster_info.hpp"
+#include "topology/enum_names.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/observation.hpp"
 #include "topology/remedy.hpp"
@@ -30,6 +31,8 @@ struct Blocker {
     too_many_recoveries,  // MaxAutomaticRecoveries
     state_unavailable,    // the orchestrator's own state cannot be read
   };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, filter, downtime, recent_recovery, running_recovery, missing_grants,
+                             not_actionable, too_many_recoveries, state_unavailable)
   Kind kind = Kind::not_actionable;
   std::string reason{};  // for people: "recoveries are disabled for all clusters"
   std::string remedy{};  // a command or setting that ends it; "" when there is none
@@ -57,6 +60,7 @@ struct ServerSetting {
 // An operator's decision that postpones automatic work.
 struct Hold {
   enum class Kind { global_switch, pause, downtime, maintenance, drain };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, pause, downtime, maintenance, drain)
   Kind kind = Kind::pause;
   std::string reason{};  // "db2:3306 is downtimed by dba: restore"
   Action release{};      // the command that ends it
@@ -75,6 +79,7 @@ struct ReadinessPoint {
     unknown,   // what could not be found out; says nothing against the cluster
     note,      // an optional improvement
   };
+  BOOST_DESCRIBE_NESTED_ENUM(Severity, prevents, weakens, unknown, note)
   // At most one of each kind for an instance.
   enum class Kind {
     global_switch,       // disable-global-recoveries
@@ -162,6 +167,7 @@ struct ReadinessPoint {
 // Something that orchestrator does in a cluster without being asked.
 struct PlannedAction {
   enum class Stage { running, due, held, failed };  // a failed one is retried
+  BOOST_DESCRIBE_NESTED_ENUM(Stage, running, due, held, failed)
   Action action{};
   std::optional<ReadinessPoint::Kind> cause{};  // the point of the same server that it ends; else the member's problem
   Stage stage = Stage::due;
