@@ -1,7 +1,7 @@
 # Tests of the shell client: its parts, and the program itself against a small server.
 orchestrator_add_test(client_unit_test LABELS unit
   SOURCES answer_test.cpp commands_test.cpp endpoint_test.cpp explanation_test.cpp help_test.cpp names_test.cpp nearest_test.cpp options_test.cpp problem_report_test.cpp profile_test.cpp readiness_test.cpp recoveries_test.cpp
-  DEPENDS orchestrator_shell)
+  DEPENDS orchestrator_shell orchestrator_transport Boost::json)
 
 orchestrator_add_test(client_reference_page_test LABELS docs
   SOURCES reference_page_test.cpp

@@ -8,7 +8,7 @@
 #include "client/arguments.hpp"
 #include "client/option_check.hpp"
 #include "client/typed_commands.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/remedy.hpp"
 
 using namespace orchestrator::client;

@@ -6,7 +6,7 @@
 #include "catch.hpp"
 #include "client/arguments.hpp"
 #include "client/option_check.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 using namespace orchestrator::client;
 

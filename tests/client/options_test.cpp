@@ -46,7 +46,7 @@ TEST_CASE("defaults hold where nothing is given", "[client]") {
   CHECK(options.api == "http://localhost:3000");
   CHECK(options.default_port == 3306);
   CHECK(options.timeout == 30s);
-  CHECK(options.certificate_check == CertificateCheck::required);
+  CHECK(options.verifies_certificate);
   CHECK_FALSE(options.help);
 }
 
@@ -82,7 +82,7 @@ TEST_CASE("the environment gives defaults and the command line wins", "[client]"
   CHECK(options.header == "X-User: dba");
   CHECK(options.ca_file == "/ca.pem");
   CHECK(options.timeout == 2500ms);
-  CHECK(options.certificate_check == CertificateCheck::skipped);
+  CHECK_FALSE(options.verifies_certificate);
   const Options overridden =
       parsed({"-U", "http://c:3", "-i", "db2", "-b", "me:pass:word", "-e", "Y:z", "--timeout=1"}, environment);
   CHECK(overridden.api == "http://c:3");
@@ -154,7 +154,7 @@ TEST_CASE("a value may be empty or look like an option, and the last one wins", 
 
 TEST_CASE("an empty variable is no value", "[client]") {
   CHECK(parsed({}, {{"ORCHESTRATOR_API", ""}}).api == "http://localhost:3000");
-  CHECK(parsed({}, {{"ORCHESTRATOR_INSECURE", "0"}}).certificate_check == CertificateCheck::required);
+  CHECK(parsed({}, {{"ORCHESTRATOR_INSECURE", "0"}}).verifies_certificate);
 }
 
 TEST_CASE("arguments that may hold a password are pointed out", "[client]") {

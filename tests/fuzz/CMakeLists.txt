@@ -57,7 +57,7 @@ orchestrator_add_fuzz(consul_answer DEPENDS kvstore::consul)
 target_include_directories(fuzz_consul_answer PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
 
 if(ORCHESTRATOR_BUILD_APPS)
-  orchestrator_add_fuzz(client_endpoint DEPENDS orchestrator_shell)
+  orchestrator_add_fuzz(client_endpoint DEPENDS orchestrator_shell orchestrator_transport)
   orchestrator_add_fuzz(client_profile DEPENDS orchestrator_shell)
   orchestrator_add_fuzz(configuration DEPENDS orchestrator_configuration RUNS 500
     SOURCES ../orchestrator/configuration/fuzz_configuration.cpp)

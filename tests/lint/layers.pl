@@ -6,7 +6,8 @@ use warnings;
 
 # Each part lists its layers from the bottom up. A file may include its own folder and those of lower layers; folders
 # that are joined by "|" share a layer and must not include each other. "." is the part's src folder, and "include"
-# stands for all its public headers. Of the parts that it uses, a library sees only the public headers.
+# stands for all its public headers. Of the parts that it uses, a library or program sees only the public
+# headers.
 my %parts = (
   libnet => {uses => '', layers => 'include boost_compiled net'},
   libconsensus => {uses => 'libnet',
@@ -17,10 +18,10 @@ my %parts = (
       . ' operations operations/failover|operations/rejoin operations/rebuild policy supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',
     layers => 'include shared client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'
-      . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node'},
+      . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node doctor'},
   apps => {uses => 'libnet libconsensus libkvstore libtopology liborchestrator',
     layers => 'orchestrator-client/src/client|orchestrator/systemd orchestrator-client/src|orchestrator/server'
-      . ' orchestrator/doctor|orchestrator/setup orchestrator'},
+      . ' orchestrator/setup orchestrator'},
 );
 
 # Includes of a higher folder that have not been removed yet. Do not add to them.
@@ -67,8 +68,7 @@ sub violation {
   my ($other_part, $other) = part_and_folder($included);
   if ($part ne $other_part) {
     return "$part must not use $other_part" if " $parts{$part}{uses} " !~ / $other_part /;
-    # The offline commands of the programs use private headers. The build keeps them from the code that serves.
-    my $is_open = $other eq 'include' || $other_part eq 'libnet' || "$part $other_part" eq 'apps liborchestrator';
+    my $is_open = $other eq 'include' || ($other_part eq 'libnet' && $part ne 'apps');
     return $is_open ? '' : "$included is private";
   }
   return '' if $folder eq $other || ($exceptions{$file} // '') eq $other;

@@ -8,18 +8,15 @@
 #include <boost/json/serialize.hpp>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <ctime>
 #include <optional>
 
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/server_program.hpp"
-#include "configuration/address.hpp"
-#include "node/local_access.hpp"
-#include "node/settings_data.hpp"
+#include "orchestrator/text.hpp"
 #include "server/temporary_server.hpp"
-#include "settings/raft_addresses.hpp"
-#include "shared/http_encoding.hpp"
 
 namespace orchestrator {
 namespace {
@@ -43,34 +40,9 @@ client::Variables credential_variables() {
   client::Variables variables;
   for (const char* name : {"ORCHESTRATOR_TOKEN", "ORCHESTRATOR_AUTH_USER_HEADER", "ORCHESTRATOR_TIMEOUT",
                            "ORCHESTRATOR_CERT_FILE", "ORCHESTRATOR_KEY_FILE"}) {
-    if (auto value = process_environment()(name)) variables.emplace(name, std::move(*value));
+    if (const char* const value = std::getenv(name)) variables.emplace(name, value);
   }
   return variables;
-}
-
-HostPort listening_address(const Configuration& configuration) {
-  HostPort address = parse_listen_address(configuration.http.listen_address).value_or(HostPort{"", 3000});
-  const bool is_everywhere = address.host.empty() || address.host == "0.0.0.0" || address.host == "::";
-  if (is_everywhere || !configuration.http.listen_socket.empty()) address.host = "127.0.0.1";
-  return address;
-}
-
-bool needs_temporary_server(const Configuration& configuration) {
-  const HostPort address = listening_address(configuration);
-  return !configuration.raft.enabled && is_local_host(address.host) &&
-         is_nobody_listening(configuration, address.host, address.port);
-}
-
-// The socket of a server that was started with -c continuous, or else of one that is started for this command.
-std::string socket_without_listener(const Configuration& configuration, const ConfigurationFiles& files,
-                                    std::optional<TemporaryServer>& temporary) {
-  auto other = configuration;
-  other.http.listen_socket = private_socket(configuration).string();
-  std::error_code ignored;
-  if (std::filesystem::exists(other.http.listen_socket, ignored) && !is_nobody_listening(other, "", 0)) {
-    return other.http.listen_socket;
-  }
-  return temporary.emplace(configuration, files).socket();
 }
 
 client::Result<std::string> ask_api(client::Options options, std::string path) {
@@ -117,42 +89,37 @@ bool lacks_rights(const std::string& message) {
 
 // The Go program's commands worked on the database, whatever the AuthenticationMethod. Here the server's user and root,
 // who can read the state too, get a token through the local socket when the server wants more than they have.
-client::Result<std::string> run_as_owner(client::Options options, const std::filesystem::path& socket) {
+client::Result<std::string> run_as_owner(client::Options options, const std::optional<LocalNode>& node) {
   const auto inform = [](const std::string& text) { log_line("INFO", text); };
   auto result = client::run_as_server_program(options, inform);
-  if (result || !lacks_rights(result.error().message) || !options.token.empty() || socket.empty()) {
+  if (result || !lacks_rights(result.error().message) || !options.token.empty() || !node) {
     return result;
   }
-  const TemporaryToken token(socket);
-  options.token = token.text();
-  return options.token.empty() ? result : client::run_as_server_program(options, inform);
+  const auto token = node->borrow_token();
+  if (!token) return result;
+  options.token = *token;
+  return client::run_as_server_program(options, inform);
 }
 
-client::Options pointed_at_server(client::Options options, const Configuration& configuration) {
-  const auto& tls = configuration.api_tls;
-  const HostPort address = listening_address(configuration);
-  options.socket_path = configuration.http.listen_socket;
-  const bool is_secure = tls.use_ssl && options.socket_path.empty();
-  const std::string authority = options.socket_path.empty() ? to_text(address) : "localhost";
-  options.api = (is_secure ? "https://" : "http://") + authority + configuration.http.url_prefix + "/api";
-  if (is_secure) {
-    // A server's certificate seldom names the address at which its own machine reaches it.
-    if (tls.skip_verify || is_local_host(address.host)) options.certificate_check = client::CertificateCheck::skipped;
-    options.ca_file = tls.ca_file;
-    if (tls.use_mutual_tls && options.cert_file.empty()) {
-      options.cert_file = tls.cert_file;
-      options.key_file = tls.private_key_file;
-    }
+client::Options pointed_at(const LocalNode& node, client::Options options) {
+  const auto access = node.client_options();
+  options.api = access.urls;
+  options.socket_path = access.socket_path;
+  options.verifies_certificate = options.verifies_certificate && access.verifies_certificate;
+  options.ca_file = access.ca_file;
+  if (options.cert_file.empty() && !access.certificate_file.empty()) {
+    options.cert_file = access.certificate_file;
+    options.key_file = access.key_file;
   }
-  options.user = configuration.authentication.user;
-  options.password = configuration.authentication.password.reveal();
-  options.default_port = configuration.topology.default_instance_port;
+  options.user = access.user;
+  options.password = access.password;
+  options.default_port = node.default_port();
   return options;
 }
 
 }  // namespace
 
-int run_client_command(const ClientCommand& command, const ConfigurationFiles& files) try {
+int run_client_command(const ClientCommand& command) try {
   std::signal(SIGPIPE, SIG_IGN);
   auto options = client::parse_options(command.arguments, credential_variables());
   if (!options) return fatal(options.error().message);
@@ -160,23 +127,21 @@ int run_client_command(const ClientCommand& command, const ConfigurationFiles& f
   options->progress = isatty(STDERR_FILENO) != 0;
   options->is_terminal = isatty(STDOUT_FILENO) != 0;
   std::optional<TemporaryServer> temporary;
-  std::filesystem::path owner_socket;
+  std::optional<LocalNode> node;
   const auto own = own_command(command.name);
   if (own != nullptr && options->help) return std::fputs(usage_text().c_str(), stdout) < 0 ? 1 : 0;
   if (!options->help && command.name != "help" && (own != nullptr || client::find_command(command.name))) {
-    auto outcome = load_configuration(files, process_environment());
-    if (!outcome.configuration) {
-      std::fputs(to_lines(outcome.diagnostics).c_str(), stderr);
+    const auto found = LocalNode::find(command.config_file);
+    if (!found) {
+      std::fputs(to_lines(found.error().diagnostics).c_str(), stderr);
       return fatal("the configuration cannot be used");
     }
-    if (needs_temporary_server(*outcome.configuration)) {
-      outcome.configuration->http.listen_socket = socket_without_listener(*outcome.configuration, files, temporary);
-    }
-    *options = pointed_at_server(*options, *outcome.configuration);
-    owner_socket = local_socket(*outcome.configuration);
+    node = *found;
+    if (!node->locate()) temporary.emplace(*node);
+    *options = pointed_at(*node, *options);
     if (temporary) client::probe_instances_for(*options);
   }
-  const auto result = own != nullptr ? own(*options) : run_as_owner(*options, owner_socket);
+  const auto result = own != nullptr ? own(*options) : run_as_owner(*options, node);
   const std::string& output = result ? *result : result.error().output;
   if (std::fwrite(output.data(), 1, output.size(), stdout) != output.size() || std::fflush(stdout) != 0) {
     return fatal("cannot write the result");

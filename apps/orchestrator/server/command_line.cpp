@@ -11,7 +11,7 @@
 #include <functional>
 #include <optional>
 
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 namespace {

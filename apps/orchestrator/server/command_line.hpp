@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "configuration/service_settings.hpp"
+#include "orchestrator/log.hpp"
 
 namespace orchestrator {
 

@@ -3,9 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "configuration/key.hpp"
+#include <utility>
+
+#include "client/manual_page.hpp"
+#include "orchestrator/settings.hpp"
 #include "server/command_line.hpp"
-#include "shared/manual_page.hpp"
 
 namespace orchestrator {
 namespace {
@@ -46,21 +48,9 @@ std::string server_page(std::string_view version) {
   return page.source();
 }
 
-std::string default_of(const Key& key) {
-  static const Configuration defaults;
-  std::string value;
-  key.field.print(defaults, value);
-  return value;
-}
-
-std::string_view note_of(const Key& key) {
-  switch (key.effect) {
-    case Effect::honoured:
-      return key.reload == Reload::restart ? " Read at the start only." : "";
-    case Effect::none:
-      return " Accepted, without effect in this release.";
-  }
-  return "";
+std::string_view note_of(const KeyDescription& key) {
+  if (!key.has_effect) return " Accepted, without effect in this release.";
+  return key.needs_restart ? " Read at the start only." : "";
 }
 
 std::string configuration_page(std::string_view version) {
@@ -73,12 +63,10 @@ std::string configuration_page(std::string_view version) {
       "One JSON object. All keys may be left out, and their names match without case. What begins with no letter, "
       "such as \"#\", is a comment. A password \"${NAME}\" is taken from the environment. orchestrator check-config "
       "says what is wrong; a reload takes changes over.");
-  for (const Section& section : configuration_sections()) {
-    page.section(section.title);
-    for (const Key& key : section.keys) {
-      page.entry(key.name,
-                 fmt::format("{} ({}; default {}){}", key.meaning, key.field.type, default_of(key), note_of(key)));
-    }
+  std::string_view section;
+  for (const auto& key : describe_configuration()) {
+    if (std::exchange(section, key.section) != key.section) page.section(section);
+    page.entry(key.name, fmt::format("{} ({}; default {}){}", key.meaning, key.type, key.default_value, note_of(key)));
   }
   page.section("See also");
   page.paragraph("orchestrator(8)");

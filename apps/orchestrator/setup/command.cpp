@@ -1,28 +1,31 @@
 // Parses the flags with Boost.Program_options. None of them takes a password.
 #include "setup/command.hpp"
 
+#include <fmt/format.h>
 #include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <boost/program_options.hpp>
+#include <cstdlib>
 #include <iostream>
 #include <sstream>
 
-#include "configuration/address.hpp"
-#include "configuration/credentials.hpp"
-#include "configuration/loader.hpp"
-#include "configuration/secret_files.hpp"
-#include "configuration/service_settings.hpp"
-#include "configuration/text_file.hpp"
-#include "setup/failure.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/settings.hpp"
+#include "orchestrator/setup.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
 namespace {
 
 namespace po = boost::program_options;
+using topology::Result;
+
+template <class... Values>
+topology::Error usage_error(fmt::format_string<Values...> text, Values&&... values) {
+  return topology::make_error(topology::Errc::invalid_argument, fmt::format(text, std::forward<Values>(values)...));
+}
 
 struct Texts {
   std::string help;  // if it was asked for
@@ -99,13 +102,12 @@ po::options_description setup_flags(Options& options, Texts& texts) {
 
 Result<void> read_lists(const Texts& texts, Options& options) {
   for (const auto word : words_of(texts.nodes, ", ")) {
-    const auto node = parse_host_port(word, RaftSettings().default_port).value_or(HostPort{std::string(word), 0});
-    options.nodes.push_back({node.host, node.port});
+    options.nodes.push_back(node_address_from(word).value_or(Address{std::string(word), 0}));
   }
   for (const auto word : words_of(texts.ignored, ", ")) {
     const auto key = topology::parse_instance_key(word, topology::default_mysql_port);
     if (!key) {
-      return failure("--ignore takes HOST:PORT, not '{}'", word);
+      return usage_error("--ignore takes HOST:PORT, not '{}'", word);
     }
     options.ignored.push_back(*key);
   }
@@ -116,10 +118,10 @@ Result<void> check_texts(const Texts& texts, Options& options) {
   const auto seed =
       topology::parse_instance_key(texts.words.size() == 1 ? texts.words.front() : "", topology::default_mysql_port);
   if (!seed) {
-    return failure("setup needs one server of the cluster: orchestrator setup HOST[:PORT]");
+    return usage_error("setup needs one server of the cluster: orchestrator setup HOST[:PORT]");
   }
   if (texts.leaves && texts.applies) {
-    return failure(
+    return usage_error(
         "--leave only prints a plan, because some of its steps edit files on the servers; leave out --apply");
   }
   options.seed = *seed;
@@ -128,23 +130,21 @@ Result<void> check_texts(const Texts& texts, Options& options) {
     constexpr std::array<std::string_view, 3> choices{"wait", "lose", "off"};
     const auto* const choice = std::ranges::find(choices, texts.semi_sync);
     if (choice == choices.end()) {
-      return failure("--semi-sync takes wait, lose or off, not '{}'", texts.semi_sync);
+      return usage_error("--semi-sync takes wait, lose or off, not '{}'", texts.semi_sync);
     }
     options.semi_sync = static_cast<SemiSync>(choice - choices.begin());
   }
   constexpr std::array<std::string_view, 4> rebuilds{"off", "manual", "auto", "rewind"};
   const auto* const rebuild = std::ranges::find(rebuilds, texts.rebuild.empty() ? "manual" : texts.rebuild);
   if (rebuild == rebuilds.end()) {
-    return failure("--rebuild takes manual, rewind, auto or off, not '{}'", texts.rebuild);
+    return usage_error("--rebuild takes manual, rewind, auto or off, not '{}'", texts.rebuild);
   }
   options.rebuild = static_cast<Rebuild>(rebuild - rebuilds.begin());
   options.write_alone_after = std::chrono::seconds(texts.write_alone_seconds);
   options.observation = std::chrono::seconds(texts.observation_seconds);
-  if (const auto address = parse_listen_address(texts.listen)) {
-    options.listen = {address->host, address->port};
-  }
+  options.listen = listen_address_from(texts.listen);
   if (!texts.listen.empty() && !options.listen) {
-    return failure("--listen takes HOST:PORT or :PORT, not '{}'", texts.listen);
+    return usage_error("--listen takes HOST:PORT or :PORT, not '{}'", texts.listen);
   }
   options.output = texts.output;
   options.install_directory = texts.install_directory;
@@ -184,10 +184,10 @@ Result<void> parse_flags(std::string_view command, const po::options_description
     po::notify(values);
   } catch (const po::unknown_option& error) {  // it may be -pSECRET or --password=SECRET
     const auto name = error.get_option_name();
-    return failure("{} has no flag {}; it asks for the password, and --help lists its flags", command,
-                   name.substr(0, name.starts_with("--") ? name.find('=') : 2));
+    return usage_error("{} has no flag {}; it asks for the password, and --help lists its flags", command,
+                       name.substr(0, name.starts_with("--") ? name.find('=') : 2));
   } catch (const po::error& error) {
-    return failure("{}; orchestrator {} --help lists the flags", error.what(), command);
+    return usage_error("{}; orchestrator {} --help lists the flags", error.what(), command);
   }
   if (values["help"].as<bool>()) {
     std::ostringstream help;
@@ -197,49 +197,37 @@ Result<void> parse_flags(std::string_view command, const po::options_description
   return {};
 }
 
-std::string variable(std::string_view name) {
-  return process_environment()(name).value_or("");
-}
-
-Result<Credentials> read_login_file(const std::string& path) {
-  const auto file = read_text_file(path, {.bytes = largest_credentials_file});
-  if (file.status != ReadStatus::ok) {
-    return failure("the login file {}: {}", path, file.error);
-  }
-  auto written = parse_credentials(file.text, path);
-  if (has_error(written.diagnostics)) {
-    return failure("{}", without_blanks_around(to_lines(written.diagnostics)));
-  }
-  std::cerr << to_lines(written.diagnostics);
-  return written;
-}
-
 // A password on standard input counts more than ~/.my.cnf. At a terminal, the user can type what that file fails to
 // give.
 Result<topology::mysql::Credentials> read_login(Texts& texts) {
   const bool is_terminal = ::isatty(STDIN_FILENO) == 1;
   auto path = texts.login_file;
-  if (std::error_code ignored; path.empty() && (is_terminal || std::cin.peek() == EOF) &&
-                               std::filesystem::exists(variable("HOME") + "/.my.cnf", ignored)) {
-    path = variable("HOME") + "/.my.cnf";
+  const char* const home = std::getenv("HOME");
+  const auto own_file = std::string(home == nullptr ? "" : home) + "/.my.cnf";
+  if (std::error_code ignored;
+      path.empty() && (is_terminal || std::cin.peek() == EOF) && std::filesystem::exists(own_file, ignored)) {
+    path = own_file;
   }
   const bool is_named = !texts.login_file.empty();
-  auto written = path.empty() ? Credentials() : read_login_file(path);
+  auto written = path.empty() ? Login() : read_login_file(path);
+  if (written) {
+    std::cerr << to_lines(written->warnings);
+  }
   if (!written && (is_named || !is_terminal)) {
     return written.error();
   }
   if (is_named && !written->user && !written->password) {
-    return failure("the login file {} has neither user nor password in a section [client]", path);
+    return usage_error("the login file {} has neither user nor password in a section [client]", path);
   }
   if (!written) {
     std::cerr << written.error().context << '\n';
   }
   if (!written || (!is_named && !texts.user.empty() && texts.user != written->user.value_or("root"))) {
-    written = Credentials();
+    written = Login();
   }
   const auto user = texts.user.empty() ? written->user.value_or("root") : texts.user;
   texts.login_source = written->password ? path : "";
-  return topology::mysql::Credentials{user, written->password ? written->password->reveal() : ask_for_password(user)};
+  return topology::mysql::Credentials{user, written->password ? *written->password : ask_for_password(user)};
 }
 
 // Names and aliases come from servers and from other operators.
@@ -273,7 +261,7 @@ Result<void> read_access(Texts& texts, Options& options) {
   }
   options.administrator = *login;
   options.configuration = texts.configuration;
-  options.installed_configuration = default_configuration_files().paths.front();
+  options.installed_configuration = default_configuration_file();
   options.group = ClientOptions::from_environment();
   return {};
 }
@@ -348,7 +336,8 @@ Result<void> add_replica(const std::vector<std::string>& arguments, const Print&
   const auto server =
       topology::parse_instance_key(texts.words.size() == 2 ? texts.words.front() : "", topology::default_mysql_port);
   if (done && !server) {
-    return failure("add-replica needs the new server and its cluster: orchestrator add-replica HOST[:PORT] CLUSTER");
+    return usage_error(
+        "add-replica needs the new server and its cluster: orchestrator add-replica HOST[:PORT] CLUSTER");
   }
   texts.applies = texts.applies && !is_dry_run;
   done = done ? read_access(texts, options) : done;

@@ -147,6 +147,9 @@ class Node {
   std::unique_ptr<Impl> impl_;
 };
 
+// The release, as `orchestrator -version` prints it.
+[[nodiscard]] std::string program_version();
+
 }  // namespace orchestrator
 
 template <>

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "orchestrator/diagnostic.hpp"
 #include "orchestrator/log.hpp"
@@ -66,6 +67,9 @@ class Settings {
   // Warnings and notes, such as an unknown key. The node does not log them when it starts.
   [[nodiscard]] const Diagnostics& diagnostics() const noexcept;
 
+  // All keys with their values, as JSON. Secrets are masked.
+  [[nodiscard]] std::string dump() const;
+
   // The keys LogFormat, Debug and EnableSyslog. The node ignores them; they are for the owner of its LogSink.
   [[nodiscard]] LogFormat log_format() const noexcept;
   [[nodiscard]] bool logs_debug() const noexcept;
@@ -82,5 +86,31 @@ class Settings {
 
   std::shared_ptr<const SettingsData> data_;
 };
+
+struct ConfigurationCheck {
+  Diagnostics diagnostics{};  // with an error if a node could not start with it
+  std::string report{};       // for people: the diagnostics, advice and the verdict
+};
+
+// Loads the file as Settings::load() does, and examines the folders and the file of the state. Changes nothing. An
+// empty path stands for the default files.
+[[nodiscard]] ConfigurationCheck check_configuration(const std::filesystem::path& file = {});
+
+// The first of the default files, or ORCHESTRATOR_CONFIG_FILE.
+[[nodiscard]] std::filesystem::path default_configuration_file();
+
+// A key of the configuration. The views have static storage.
+struct KeyDescription {
+  std::string_view section{};
+  std::string_view name{};
+  std::string_view meaning{};
+  std::string_view type{};
+  std::string default_value{};  // JSON
+  bool has_effect = true;       // false if it is accepted only for files of the Go program
+  bool needs_restart = false;
+};
+
+// In the order of the reference.
+[[nodiscard]] std::vector<KeyDescription> describe_configuration();
 
 }  // namespace orchestrator

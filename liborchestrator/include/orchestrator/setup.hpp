@@ -7,9 +7,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/client.hpp"
+#include "orchestrator/diagnostic.hpp"
 #include "topology/error.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/supervisor/readiness.hpp"
@@ -27,6 +29,21 @@ struct Address {
   std::string host;
   std::uint16_t port = 0;
 };
+
+// Reads "HOST:PORT" or ":PORT", for Options::listen.
+[[nodiscard]] std::optional<Address> listen_address_from(std::string_view text);
+// Reads "HOST" or "HOST:PORT", for Options::nodes. The default is the usual port of Raft.
+[[nodiscard]] std::optional<Address> node_address_from(std::string_view text);
+
+// What the section [client] of an option file says.
+struct Login {
+  std::optional<std::string> user{};
+  std::optional<std::string> password{};
+  Diagnostics warnings{};
+};
+
+// Errors name the file and the cause, and never a value.
+[[nodiscard]] topology::Result<Login> read_login_file(const std::filesystem::path& file);
 
 // `orchestrator setup --help` explains them.
 struct Options {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/instance_name.hpp"
 
 namespace orchestrator::api {

@@ -9,7 +9,7 @@
 #include "api/addressing.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -4,8 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "shared/edit_distance.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::api {
 namespace {

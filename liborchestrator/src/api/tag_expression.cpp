@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::api {
 

@@ -1,13 +1,13 @@
 # Blocking HTTP requests to the leader of a group.
 add_library(orchestrator_transport STATIC endpoint.cpp http.cpp leader.cpp)
 orchestrator_configure_part(orchestrator_transport)
-target_link_libraries(orchestrator_transport PUBLIC orchestrator_shared Boost::headers PRIVATE orchestrator::net Boost::json)
+target_link_libraries(orchestrator_transport PUBLIC orchestrator_shared orchestrator::boost PRIVATE orchestrator::net Boost::json)
 
 # Control and Client.
 add_library(orchestrator_control STATIC actions.cpp client.cpp control.cpp exchange.cpp group_calls.cpp group_results.cpp
-  health.cpp progress.cpp results.cpp)
+  health.cpp parse_result.cpp progress.cpp results.cpp)
 orchestrator_configure_public(orchestrator_control control client.hpp control.hpp control_error.hpp control_types.hpp
-  group_types.hpp health.hpp)
+  group_types.hpp health.hpp http_outcome.hpp text.hpp user_name.hpp)
 set_target_properties(orchestrator_control PROPERTIES OUTPUT_NAME orchestrator_client)
 target_link_libraries(orchestrator_control
   PUBLIC orchestrator::boost topology::core

@@ -1,6 +1,7 @@
 // Runs the blocking transport on a pool of threads.
 #include "orchestrator/client.hpp"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <cstdlib>
@@ -8,41 +9,81 @@
 
 #include "client/exchange.hpp"
 #include "client/leader.hpp"
+#include "client/results.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
+namespace {
+
+bool is_header_line(const std::string& text) {
+  return text.find(':') != std::string::npos && text.find_first_of("\r\n") == std::string::npos;
+}
+
+Control::Pending<client::HttpAnswer> get_answer(Control& control, client::ControlRequest request) {
+  auto outcome = co_await client::Exchange::run(control, request);
+  if (const auto* const failure = std::get_if<client::HttpFailure>(&outcome)) co_return error_of(request, *failure);
+  co_return std::get<client::HttpAnswer>(std::move(outcome));
+}
+
+Control::Pending<std::string> body_of(Control::Pending<client::HttpAnswer> call) {
+  const auto answer = co_await std::move(call);
+  if (!answer) co_return answer.error();
+  co_return answer->body;
+}
+
+}  // namespace
 
 struct Client::Impl {
-  Impl(const ClientOptions& options, std::vector<client::Endpoint> nodes, client::HttpClient transport)
-      : timeout(options.timeout),
-        operation_timeout(options.operation_timeout),
+  using Clock = client::HttpClient::Clock;
+
+  Impl(ClientOptions given, std::vector<client::Endpoint> nodes, client::HttpClient transport)
+      : options(std::move(given)),
         endpoints(std::move(nodes)),
         http(std::move(transport)),
         threads(options.concurrent_calls) {}
 
-  [[nodiscard]] std::chrono::milliseconds timeout_of(const client::ControlRequest& request) const {
-    if (request.is_rebuild && operation_timeout == ClientOptions().operation_timeout) return default_rebuild_timeout;
-    return request.takes_long ? operation_timeout : timeout;
+  [[nodiscard]] Clock::time_point deadline_of(const client::ControlRequest& request) const {
+    const bool has_default = options.operation_timeout == ClientOptions().operation_timeout;
+    const std::chrono::milliseconds timeout = request.is_rebuild && has_default ? default_rebuild_timeout
+                                              : request.takes_long              ? options.operation_timeout
+                                                                                : options.timeout;
+    return options.deadline.value_or(Clock::now() + timeout);
   }
 
-  client::HttpOutcome ask(const client::Exchange& call, client::HttpClient::Clock::time_point deadline) {
-    if (client::HttpClient::Clock::now() >= deadline) return client::HttpFailure{"timed out waiting for other calls"};
+  // Sets the call's outcome, and returns the node that it is from.
+  std::string ask(client::Exchange& call, Clock::time_point deadline) try {
     const auto& request = call.request;
-    const auto ask_with = [&](client::WithoutLeader fallback) {
-      return client::ask_leader(http, endpoints, {deadline, fallback, call.stop}, [&](const client::Endpoint& leader) {
-        return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop};
-      });
-    };
-    auto asked = ask_with(client::WithoutLeader::denying_node);
-    if (!asked && !request.needs_leader) asked = ask_with(client::WithoutLeader::any_node);
-    if (!asked) return client::HttpFailure{asked.error().message};
-    if (auto* const failure = std::get_if<client::HttpFailure>(&asked->outcome)) {
-      failure->reason.insert(0, display(asked->leader) + ": ");
+    if (!options.deadline && Clock::now() >= deadline) {
+      call.outcome = client::HttpFailure{"timed out waiting for other calls"};
+      return {};
     }
-    return std::move(asked->outcome);
+    const client::LeaderSearch search{deadline, request.needs_leader ? options.without_leader : WithoutLeader::any_node,
+                                      call.stop};
+    if (request.form == client::ControlRequest::Form::leader) {
+      const auto leader = find_leader(http, endpoints, search);
+      call.outcome = leader ? client::HttpOutcome(client::HttpAnswer{200, "OK", display(*leader)})
+                            : client::HttpFailure{leader.error().message};
+      return leader ? display(*leader) : "";
+    }
+    auto asked = ask_leader(http, endpoints, search, [&](const client::Endpoint& leader) {
+      return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop};
+    });
+    call.outcome = asked ? std::move(asked->outcome) : client::HttpFailure{asked.error().message};
+    return asked ? display(asked->leader) : "";
+  } catch (const std::exception& error) {  // for example, no file descriptor is left
+    call.outcome = client::HttpFailure{error.what(), client::Delivery::maybe_sent};
+    return {};
   }
 
-  std::chrono::milliseconds timeout;
-  std::chrono::milliseconds operation_timeout;
+  void perform(client::Exchange& call, Clock::time_point deadline) {
+    const auto node = ask(call, deadline);
+    if (options.trace) options.trace({node, !call.request.body.empty(), call.request.changes, call.outcome});
+    if (auto* const failure = std::get_if<client::HttpFailure>(&call.outcome); failure != nullptr && !node.empty()) {
+      failure->reason.insert(0, node + ": ");
+    }
+  }
+
+  ClientOptions options;
   std::vector<client::Endpoint> endpoints;
   client::HttpClient http;
   boost::asio::thread_pool threads;
@@ -72,16 +113,25 @@ ControlResult<std::unique_ptr<Client>> Client::create(const ClientOptions& optio
   }
   if (options.concurrent_calls < 1 || options.concurrent_calls > 256)
     return invalid("concurrent_calls must be 1 to 256");
-  if (!client::is_one_word(options.token)) return invalid("the token must be one word");
+  if (!is_one_word(options.token)) return invalid("the token must be one word");
+  if (!options.header.empty() && !is_header_line(options.header))
+    return invalid("header must be one line, Name: value");
   if (options.certificate_file.empty() && !options.key_file.empty()) return invalid("key_file needs certificate_file");
-  if (options.urls.empty()) return invalid("urls is empty");
   auto endpoints = client::parse_endpoints(options.urls);
-  if (!endpoints) return invalid(endpoints.error().message);
-  auto http = client::HttpClient::create({.credentials = {options.user, options.password, "", options.token},
-                                          .ca_file = options.ca_file,
-                                          .certificate_file = options.certificate_file,
-                                          .key_file = options.key_file});
-  if (!http) return invalid(http.error().message);
+  if (!endpoints) return endpoints.error();
+  if (!options.only_node.empty()) {
+    const auto node = std::ranges::find(*endpoints, options.only_node, client::display);
+    if (node == endpoints->end()) return invalid("only_node is not one of the URLs");
+    *endpoints = {client::Endpoint(*node)};
+  }
+  auto http =
+      client::HttpClient::create({.credentials = {options.user, options.password, options.header, options.token},
+                                  .socket_path = options.socket_path,
+                                  .verifies_certificate = options.verifies_certificate,
+                                  .ca_file = options.ca_file,
+                                  .certificate_file = options.certificate_file,
+                                  .key_file = options.key_file});
+  if (!http) return http.error();
   return std::unique_ptr<Client>(new Client(std::make_unique<Impl>(options, std::move(*endpoints), std::move(*http))));
 }
 
@@ -91,15 +141,21 @@ Client::~Client() {
   impl_->threads.join();
 }
 
+Control::Pending<std::string> Client::leader() {
+  return body_of(get_answer(*this, {.form = client::ControlRequest::Form::leader}));
+}
+
+Control::Pending<client::HttpAnswer> Client::get(std::string_view route) {
+  return get_answer(*this, {.path = percent_encode_target(route),
+                            .changes = true,
+                            .takes_long = true,
+                            .api = client::ControlRequest::Api::legacy});
+}
+
 void Client::send(std::shared_ptr<client::Exchange> exchange) {
-  const auto deadline = client::HttpClient::Clock::now() + impl_->timeout_of(exchange->request);
-  boost::asio::post(impl_->threads, [&impl = *impl_, exchange = std::move(exchange), deadline] {
-    try {
-      exchange->outcome = impl.ask(*exchange, deadline);
-    } catch (const std::exception& error) {  // no file descriptor is left, for one
-      exchange->outcome = client::HttpFailure{error.what(), client::Delivery::maybe_sent};
-    }
-  });
+  const auto deadline = impl_->deadline_of(exchange->request);
+  boost::asio::post(impl_->threads,
+                    [&impl = *impl_, exchange = std::move(exchange), deadline] { impl.perform(*exchange, deadline); });
 }
 
 }  // namespace orchestrator

@@ -15,10 +15,10 @@ constexpr std::string_view blanks = " \t\r\n";
 constexpr std::string_view around_urls = " \t\r\n,;\"'";
 
 // The URL as it may be shown: without anything up to the last '@'.
-Failure invalid(std::string_view url, std::string_view reason) {
+ControlError invalid(std::string_view url, std::string_view reason) {
   const auto at = url.rfind('@');
   const std::string shown(at == std::string_view::npos ? url : url.substr(at + 1));
-  return Failure{"Invalid API URL '" + shown + "': " + std::string(reason)};
+  return ControlError{ControlErrc::invalid_argument, "Invalid API URL '" + shown + "': " + std::string(reason)};
 }
 
 std::string normal_base_path(std::string_view path) {
@@ -41,7 +41,7 @@ std::size_t url_length(std::string_view text) {
 
 }  // namespace
 
-Result<Endpoint> parse_endpoint(std::string_view url) {
+ControlResult<Endpoint> parse_endpoint(std::string_view url) {
   Endpoint endpoint;
   std::string_view rest = url;
   if (const auto colon = rest.find("://"); colon != std::string_view::npos) {
@@ -75,7 +75,7 @@ Result<Endpoint> parse_endpoint(std::string_view url) {
   return endpoint;
 }
 
-Result<std::vector<Endpoint>> parse_endpoints(std::string_view urls) {
+ControlResult<std::vector<Endpoint>> parse_endpoints(std::string_view urls) {
   std::vector<Endpoint> endpoints;
   std::size_t at = 0;
   while ((at = urls.find_first_not_of(around_urls, at)) != std::string_view::npos) {
@@ -85,7 +85,8 @@ Result<std::vector<Endpoint>> parse_endpoints(std::string_view urls) {
     endpoints.push_back(std::move(*endpoint));
     at += length;
   }
-  if (endpoints.empty()) return Failure{"No API URL given (-U or ORCHESTRATOR_API)"};
+  if (endpoints.empty())
+    return ControlError{ControlErrc::invalid_argument, "No API URL is given; set ORCHESTRATOR_API"};
   return endpoints;
 }
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/failure.hpp"
+#include "orchestrator/control_error.hpp"
 
 namespace orchestrator::client {
 
@@ -24,10 +24,10 @@ struct Endpoint {
 
 // Reads `[scheme://][user:password@]host[:port][/path]`; /api is appended to a path that does not end in it. Errors
 // never repeat the URL when it may hold a password.
-Result<Endpoint> parse_endpoint(std::string_view url);
+ControlResult<Endpoint> parse_endpoint(std::string_view url);
 
 // Reads one URL or several, separated by blanks or commas; at least one. Quotes around them do not matter.
-Result<std::vector<Endpoint>> parse_endpoints(std::string_view urls);
+ControlResult<std::vector<Endpoint>> parse_endpoints(std::string_view urls);
 
 // The endpoint as text, with the user but without the password.
 std::string display(const Endpoint& endpoint);

@@ -13,7 +13,7 @@ namespace orchestrator::client {
 
 struct ControlRequest {
   enum class Api { v3, legacy };
-  enum class Form { list, object, bytes };  // of the answer to a GET
+  enum class Form { list, object, bytes, leader };  // of the answer to a GET; `leader` is only the search's result
 
   std::string path{};  // below /api/v3/ or /api/, encoded
   std::string body{};  // JSON of a POST; "" for a GET

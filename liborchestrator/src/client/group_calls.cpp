@@ -1,6 +1,8 @@
 // The calls of Control that concern the group itself. Where the legacy API has an answer, no second route exists.
 #include "client/calls.hpp"
+#include "orchestrator/client.hpp"
 #include "shared/backup_envelope.hpp"
+#include "shared/durable_file.hpp"
 
 namespace orchestrator {
 namespace {
@@ -86,6 +88,18 @@ Control::Pending<std::string> Control::backup() {
   auto request = legacy_reading("raft-backup", ControlRequest::Form::bytes);
   request.takes_long = true;
   return verified_backup(perform<std::string>(*this, request));
+}
+
+ControlResult<void> save_backup(const std::filesystem::path& file, std::string_view backup) {
+  const auto cannot_write = [&](const std::string& cause) {
+    return ControlError{ControlErrc::failed, "cannot write " + file.string() + ": " + cause};
+  };
+  // Renaming would replace a device, a pipe or a link such as /dev/stdout.
+  std::error_code ignored;
+  const auto existing = std::filesystem::symlink_status(file, ignored);
+  if (exists(existing) && !is_regular_file(existing)) return cannot_write("it is not a regular file");
+  if (const auto code = group::write_durably(file, backup)) return cannot_write(code.message());
+  return {};
 }
 
 Control::Pending<std::vector<StoreSummary>> Control::stores(std::string_view cluster) {

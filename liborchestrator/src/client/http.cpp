@@ -142,10 +142,6 @@ std::string message_of(const std::exception_ptr& problem) {
 
 }  // namespace
 
-bool is_one_word(std::string_view text) {
-  return std::ranges::none_of(text, [](char letter) { return letter <= ' ' || letter > '~'; });
-}
-
 struct HttpClient::State {
   Credentials credentials;
   net::CertificateCheck check = net::CertificateCheck::required;
@@ -194,11 +190,11 @@ HttpClient::HttpClient(HttpClient&&) noexcept = default;
 HttpClient& HttpClient::operator=(HttpClient&&) noexcept = default;
 HttpClient::~HttpClient() = default;
 
-Result<HttpClient> HttpClient::create(const HttpOptions& options) {
+ControlResult<HttpClient> HttpClient::create(const HttpOptions& options) {
   auto state = std::make_unique<State>();
   state->credentials = options.credentials;
   state->socket_path = options.socket_path;
-  const bool verifies = options.certificate_check != CertificateCheck::skipped;
+  const bool verifies = options.verifies_certificate;
   if (!verifies) state->check = net::CertificateCheck::none;
   if (options.ca_file.empty() && options.certificate_file.empty() && options.key_file.empty()) {
     return HttpClient(std::move(state));
@@ -209,7 +205,8 @@ Result<HttpClient> HttpClient::create(const HttpOptions& options) {
                                     .key_file = options.key_file});
   if (!tls) {
     const std::string what = tls.error().file == net::TlsFileError::File::key ? "the private key" : "certificates";
-    return Failure{"Cannot read " + what + " from " + tls.error().path + ": " + tls.error().code.message()};
+    return ControlError{ControlErrc::invalid_argument,
+                        "Cannot read " + what + " from " + tls.error().path + ": " + tls.error().code.message()};
   }
   state->tls = std::move(*tls);
   return HttpClient(std::move(state));

@@ -7,10 +7,10 @@
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "client/endpoint.hpp"
+#include "orchestrator/http_outcome.hpp"
 
 namespace orchestrator::client {
 
@@ -21,24 +21,13 @@ struct Credentials {
   std::string token;   // sent instead of user and password
 };
 
-// A token must be, or it could forge a header.
-[[nodiscard]] bool is_one_word(std::string_view text);
-
-enum class CertificateCheck { required, skipped };
-
 struct HttpOptions {
   Credentials credentials{};
   std::string socket_path{};  // a Unix socket to connect to instead of the endpoint's host
-  CertificateCheck certificate_check = CertificateCheck::required;
+  bool verifies_certificate = true;
   std::string ca_file{};
   std::string certificate_file{};
   std::string key_file{};
-};
-
-struct HttpAnswer {
-  int status = 0;
-  std::string reason;  // the reason phrase, "Not Found"
-  std::string body;
 };
 
 struct HttpRequest {
@@ -48,23 +37,6 @@ struct HttpRequest {
   std::stop_token stop{};  // abandons it, and the other requests of its race
 };
 
-// Whether the server may have acted on a request that got no answer.
-enum class Delivery { not_sent, maybe_sent };
-
-// The server is there, but the client's settings do not match its TLS.
-enum class TlsMismatch { none, https_required, untrusted_certificate };
-
-struct HttpFailure {
-  std::string reason;
-  Delivery delivery = Delivery::not_sent;
-  // Another attempt may succeed: the connection was refused, reset or not possible just now.
-  bool may_pass = false;
-  TlsMismatch mismatch = TlsMismatch::none;
-  bool is_slow = false;  // the deadline passed after the server had accepted the connection
-};
-
-using HttpOutcome = std::variant<HttpFailure, HttpAnswer>;
-
 // Sends requests, one connection each; follows no redirect, accepts no compression, uses no proxy. Thread-safe.
 // Every call blocks until its deadline at most.
 class HttpClient {
@@ -72,7 +44,7 @@ class HttpClient {
   using Clock = std::chrono::steady_clock;
 
   // Fails when a TLS file cannot be used.
-  static Result<HttpClient> create(const HttpOptions& options);
+  static ControlResult<HttpClient> create(const HttpOptions& options);
   HttpClient(HttpClient&&) noexcept;
   HttpClient& operator=(HttpClient&&) noexcept;
   ~HttpClient();

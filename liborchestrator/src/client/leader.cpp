@@ -65,7 +65,8 @@ struct FoundNode {
   HttpClient::Clock::duration check_time = check_limit;
 };
 
-Result<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search) {
+ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
+                                       const LeaderSearch& search) {
   const auto& [deadline, fallback, stop] = search;
   if (endpoints.size() == 1) return FoundNode{endpoints.front()};
   // The fallback needs time for its own request after the last round of checks.
@@ -92,7 +93,8 @@ Result<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& e
     if (!some_answer && denial != outcomes.end()) {
       const Endpoint& denying = endpoints[static_cast<std::size_t>(denial - outcomes.begin())];
       if (fallback != WithoutLeader::fail) return FoundNode{denying};
-      return Failure{"Cannot access orchestrator at " + display(denying) + ": " + reason_of(*denial)};
+      return ControlError{ControlErrc::access_denied,
+                          "Cannot access orchestrator at " + display(denying) + ": " + reason_of(*denial)};
     }
     const auto next = HttpClient::Clock::now() + election_pause;
     if (may_be_distant(outcomes) ? next >= deadline : !some_answer || next >= give_up) break;
@@ -112,19 +114,21 @@ Result<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& e
     names += (names.empty() ? "" : " ") + display(endpoints[at]);
     reasons += (reasons.empty() ? "" : "; ") + display(endpoints[at]) + ": " + reason_of(outcomes[at]);
   }
-  return Failure{"Cannot determine leader from " + names + " (" + reasons + ")" + hint};
+  return ControlError{ControlErrc::unavailable, "Cannot determine leader from " + names + " (" + reasons + ")" + hint};
 }
 
 }  // namespace
 
-Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search) {
+ControlResult<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
+                                    const LeaderSearch& search) {
   const auto found = search_leader(http, endpoints, search);
   if (!found) return found.error();
   return found->endpoint;
 }
 
-Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search,
-                                 const std::function<HttpRequest(const Endpoint&)>& make_request) {
+ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
+                                        const LeaderSearch& search,
+                                        const std::function<HttpRequest(const Endpoint&)>& make_request) {
   const auto give_up = std::min(search.deadline, HttpClient::Clock::now() + election_limit);
   for (;;) {
     const auto leader = search_leader(http, endpoints, search);

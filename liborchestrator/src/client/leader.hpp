@@ -7,16 +7,13 @@
 
 #include "client/endpoint.hpp"
 #include "client/http.hpp"
+#include "orchestrator/client.hpp"
 
 namespace orchestrator::client {
 
 // How long a group that has no leader is waited for; it needs less than a second to find one.
 inline constexpr std::chrono::seconds election_limit{5};
 inline constexpr std::chrono::milliseconds election_pause{100};
-
-// Which node stands in for a leader that is not found. If all running nodes reject the client's credentials or TLS
-// settings, one of them can tell the caller why; any_node includes it.
-enum class WithoutLeader { fail, any_node, denying_node };
 
 struct LeaderSearch {
   HttpClient::Clock::time_point deadline;
@@ -29,7 +26,8 @@ struct LeaderSearch {
 // follower answers with 200 while it reaches a leader. When none does but some answer, they are choosing a leader, and
 // all are asked again until election_limit has passed. While nodes accept connections but none answers in time, they
 // may be far away, so the limit doubles until the deadline. The failure names each endpoint and its reason.
-Result<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search);
+ControlResult<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
+                                    const LeaderSearch& search);
 
 struct LeaderOutcome {
   Endpoint leader;
@@ -38,7 +36,8 @@ struct LeaderOutcome {
 
 // Finds the leader and sends it a request. Starts over, until election_limit has passed, while the request has
 // certainly had no effect. A failure is that of find_leader(), and means that nothing was done.
-Result<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints, const LeaderSearch& search,
-                                 const std::function<HttpRequest(const Endpoint&)>& make_request);
+ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
+                                        const LeaderSearch& search,
+                                        const std::function<HttpRequest(const Endpoint&)>& make_request);
 
 }  // namespace orchestrator::client

@@ -77,11 +77,13 @@ ControlError without_answer(const ControlRequest& request, const std::string& re
   return {request.changes ? ControlErrc::outcome_unknown : ControlErrc::unavailable, reason};
 }
 
+ControlError error_of(const ControlRequest& request, const HttpFailure& failure) {
+  if (failure.delivery == Delivery::not_sent) return {ControlErrc::unavailable, failure.reason};
+  return without_answer(request, failure.reason);
+}
+
 ControlResult<json::value> body_or_error(const ControlRequest& request, const HttpOutcome& outcome) {
-  if (const auto* const failure = std::get_if<HttpFailure>(&outcome)) {
-    if (failure->delivery == Delivery::not_sent) return ControlError{ControlErrc::unavailable, failure->reason};
-    return without_answer(request, failure->reason);
-  }
+  if (const auto* const failure = std::get_if<HttpFailure>(&outcome)) return error_of(request, *failure);
   const auto& answer = std::get<HttpAnswer>(outcome);
   if (request.form == ControlRequest::Form::bytes && answer.status == 200) return json::value(answer.body);
   json::parse_options parsing;

@@ -13,6 +13,7 @@ ControlResult<boost::json::value> body_or_error(const ControlRequest& request, c
 
 // The error of a request that may have been received.
 [[nodiscard]] ControlError without_answer(const ControlRequest& request, const std::string& reason);
+[[nodiscard]] ControlError error_of(const ControlRequest& request, const HttpFailure& failure);
 
 // These throw if the JSON has another shape.
 void decode(const boost::json::value& from, InstanceSummary& instance);

@@ -3,9 +3,8 @@
 
 #include <algorithm>
 
+#include "orchestrator/text.hpp"
 #include "shared/ascii.hpp"
-#include "shared/text.hpp"
-#include "shared/utf16.hpp"
 
 namespace orchestrator {
 namespace {

@@ -9,8 +9,8 @@
 #include <filesystem>
 #include <sstream>
 
+#include "orchestrator/text.hpp"
 #include "shared/ascii.hpp"
-#include "shared/edit_distance.hpp"
 
 namespace orchestrator {
 namespace {

@@ -5,8 +5,8 @@
 #include <array>
 #include <unordered_map>
 
+#include "orchestrator/text.hpp"
 #include "shared/ascii.hpp"
-#include "shared/edit_distance.hpp"
 
 namespace orchestrator {
 namespace {

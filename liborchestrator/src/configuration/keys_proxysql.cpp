@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 
 #include "configuration/field.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 

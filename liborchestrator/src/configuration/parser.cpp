@@ -10,8 +10,8 @@
 
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
+#include "orchestrator/text.hpp"
 #include "shared/ascii.hpp"
-#include "shared/utf16.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

@@ -6,7 +6,7 @@
 #include "configuration/credentials.hpp"
 #include "configuration/key.hpp"
 #include "configuration/text_file.hpp"
-#include "shared/utf16.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 namespace {

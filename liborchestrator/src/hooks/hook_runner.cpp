@@ -10,7 +10,7 @@
 #include "hooks/hook_process.hpp"
 #include "hooks/placeholders.hpp"
 #include "logging/logged_tasks.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "http/target.hpp"
+#include "orchestrator/text.hpp"
 #include "shared/http_encoding.hpp"
-#include "shared/text.hpp"
 
 namespace orchestrator::http {
 namespace {

@@ -9,7 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cstddef>
 
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::http {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "http/request_origin.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::http {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "http/error.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::http {
 

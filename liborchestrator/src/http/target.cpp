@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "orchestrator/text.hpp"
 #include "shared/http_encoding.hpp"
-#include "shared/text.hpp"
 
 namespace orchestrator::http {
 namespace {

@@ -6,8 +6,8 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
+#include "orchestrator/text.hpp"
 #include "routing/proxysql_stores.hpp"
-#include "shared/text.hpp"
 
 namespace orchestrator {
 

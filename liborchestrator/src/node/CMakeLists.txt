@@ -48,8 +48,10 @@ target_link_libraries(orchestrator_node
   PRIVATE orchestrator_web Boost::json SQLiteCpp fmt::fmt)
 
 # Node and Settings. Whoever links only this target cannot include a private header.
-add_library(orchestrator_embedded STATIC node.cpp node_run.cpp own_request.cpp reloader.cpp settings.cpp)
-orchestrator_configure_public(orchestrator_embedded node diagnostic.hpp log.hpp node.hpp node_ports.hpp settings.hpp setup.hpp)
+add_library(orchestrator_embedded STATIC disaster_recovery.cpp local_node.cpp node.cpp node_run.cpp own_request.cpp
+  reloader.cpp settings.cpp)
+orchestrator_configure_public(orchestrator_embedded node diagnostic.hpp doctor.hpp local_node.hpp log.hpp node.hpp
+  node_ports.hpp settings.hpp setup.hpp)
 target_link_libraries(orchestrator_embedded
   PUBLIC orchestrator::client kvstore::kvstore
-  PRIVATE orchestrator_node orchestrator_provisioning)
+  PRIVATE orchestrator_doctor orchestrator_node orchestrator_provisioning SQLiteCpp fmt::fmt)

@@ -16,9 +16,9 @@
 #include "logging/logged_tasks.hpp"
 #include "node/api_settings.hpp"
 #include "node/backend.hpp"
-#include "node/program_version.hpp"
 #include "node/state_access.hpp"
 #include "node/write_metrics.hpp"
+#include "orchestrator/node.hpp"
 #include "web/web_pages.hpp"
 
 namespace orchestrator {

@@ -18,6 +18,7 @@
 #include "node/embedded_ports.hpp"
 #include "node/go_state.hpp"
 #include "node/node_run.hpp"
+#include "orchestrator/text.hpp"
 #include "settings/group_settings.hpp"
 
 namespace orchestrator {
@@ -177,7 +178,7 @@ NodeResult<std::unique_ptr<Node>> Node::launch(const Settings& settings, NodeOpt
   const auto ports = checked_ports(options.ports);
   if (!ports) return ports.error();
   data.configuration.ports = *ports;
-  if (!client::is_one_word(options.token)) return NodeError{NodeErrc::invalid_argument, "the token must be one word"};
+  if (!is_one_word(options.token)) return NodeError{NodeErrc::invalid_argument, "the token must be one word"};
   if (discards_exit_statuses()) {
     return NodeError{NodeErrc::invalid_argument,
                      "this process ignores SIGCHLD, so the exit statuses of hooks would be lost; set it to SIG_DFL"};

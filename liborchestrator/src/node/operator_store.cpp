@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "state/state.hpp"
 #include "topology/text.hpp"
 

@@ -1,5 +1,5 @@
 // The version that CMake gives.
-#include "node/program_version.hpp"
+#include "orchestrator/node.hpp"
 
 namespace orchestrator {
 

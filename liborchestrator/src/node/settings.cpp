@@ -1,16 +1,35 @@
 // Loads the configuration for a node on this machine.
 #include "orchestrator/settings.hpp"
 
+#include "configuration/key.hpp"
+#include "node/go_state.hpp"
 #include "node/local_access.hpp"
 #include "node/settings_data.hpp"
+#include "node/state_directories.hpp"
 #include "settings/raft_addresses.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator {
 namespace {
 
-SettingsResult load_settings(const ConfigurationFiles& files) {
+LoadOutcome load_for_this_host(const ConfigurationFiles& files) {
   auto outcome = load_configuration(files, process_environment());
   settle_raft_addresses(outcome, system_network());
+  return outcome;
+}
+
+// What keeps a node from starting although its configuration can be used.
+Diagnostics examine_state(const Configuration& configuration) {
+  auto diagnostics = examine_state_directories(configuration);
+  if (configuration.backend.kind != BackendKind::sqlite) return diagnostics;
+  if (const auto examined = state::examine_sqlite(sqlite_state_file(configuration)); !examined) {
+    diagnostics.push_back({Severity::error, {}, "SQLite3DataFile", 0, 0, examined.error().message()});
+  }
+  return diagnostics;
+}
+
+SettingsResult load_settings(const ConfigurationFiles& files) {
+  auto outcome = load_for_this_host(files);
   if (!outcome.configuration) return SettingsError{std::move(outcome.diagnostics), outcome.log_format};
   return SettingsData{std::move(*outcome.configuration), files, std::move(outcome.diagnostics)}.to_settings();
 }
@@ -74,6 +93,39 @@ bool Settings::logs_debug() const noexcept {
 
 bool Settings::logs_to_syslog() const noexcept {
   return data_->configuration.general.enable_syslog;
+}
+
+std::string Settings::dump() const {
+  return dump_configuration(data_->configuration);
+}
+
+ConfigurationFiles configuration_files(const std::filesystem::path& file) {
+  return file.empty() ? default_configuration_files() : only_configuration_file(file);
+}
+
+std::filesystem::path default_configuration_file() {
+  return default_configuration_files().paths.front();
+}
+
+ConfigurationCheck check_configuration(const std::filesystem::path& file) {
+  auto outcome = load_for_this_host(configuration_files(file));
+  if (outcome.configuration) {
+    std::ranges::move(examine_state(*outcome.configuration), std::back_inserter(outcome.diagnostics));
+  }
+  return {outcome.diagnostics, report_of(outcome)};
+}
+
+std::vector<KeyDescription> describe_configuration() {
+  const Configuration defaults;
+  std::vector<KeyDescription> keys;
+  for (const auto& section : configuration_sections()) {
+    for (const auto& key : section.keys) {
+      keys.push_back({section.title, key.name, key.meaning, key.field.type, "", key.effect == Effect::honoured,
+                      key.reload == Reload::restart});
+      key.field.print(defaults, keys.back().default_value);
+    }
+  }
+  return keys;
 }
 
 }  // namespace orchestrator

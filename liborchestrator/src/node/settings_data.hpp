@@ -18,6 +18,9 @@ struct SettingsData {
   [[nodiscard]] Settings to_settings() const { return Settings(std::make_shared<const SettingsData>(*this)); }
 };
 
+// An empty path stands for the default files.
+[[nodiscard]] ConfigurationFiles configuration_files(const std::filesystem::path& file);
+
 // See Settings::with_private_socket(). Empty when the node has no directory.
 [[nodiscard]] std::filesystem::path private_socket(const Configuration& configuration);
 

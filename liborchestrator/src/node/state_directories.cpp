@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "shared/user_name.hpp"
+#include "orchestrator/user_name.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

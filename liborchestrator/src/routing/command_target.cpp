@@ -6,7 +6,7 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/wake_up.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::proxysql {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "kvstore/master_layout.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::proxysql {
 namespace {

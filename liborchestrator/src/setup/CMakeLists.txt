@@ -9,6 +9,7 @@ add_library(orchestrator_provisioning STATIC
   enrollment.cpp
   files.cpp
   gtids.cpp
+  inputs.cpp
   installation.cpp
   leaving.cpp
   new_server.cpp

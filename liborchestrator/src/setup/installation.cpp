@@ -8,7 +8,7 @@
 #include "configuration/address.hpp"
 #include "configuration/loader.hpp"
 #include "configuration/shared_settings.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::setup {
 namespace {

@@ -5,9 +5,8 @@ add_library(orchestrator_shared STATIC
   edit_distance.cpp
   json_writer.cpp
   http_encoding.cpp
-  manual_page.cpp
   simple_duration.cpp
   text.cpp
   utf16.cpp)
 orchestrator_configure_part(orchestrator_shared)
-target_link_libraries(orchestrator_shared PRIVATE OpenSSL::Crypto topology::core)
+target_link_libraries(orchestrator_shared PUBLIC topology::core PRIVATE OpenSSL::Crypto)

@@ -1,8 +1,8 @@
 // The optimal string alignment distance, three rows at a time.
-#include "shared/edit_distance.hpp"
-
 #include <algorithm>
 #include <vector>
+
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 

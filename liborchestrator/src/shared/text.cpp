@@ -1,5 +1,5 @@
 // Takes plain text apart.
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 #include <algorithm>
 
@@ -13,6 +13,10 @@ std::string_view without_blanks_around(std::string_view text, std::string_view b
 std::string without_control_characters(std::string text) {
   std::ranges::replace_if(text, [](unsigned char letter) { return letter < 0x20 || letter == 0x7f; }, ' ');
   return text;
+}
+
+bool is_one_word(std::string_view text) {
+  return std::ranges::none_of(text, [](char letter) { return letter <= ' ' || letter > '~'; });
 }
 
 std::vector<std::string_view> split(std::string_view text, char separator) {

@@ -1,8 +1,8 @@
 // Decodes UTF-16 and encodes UTF-8.
-#include "shared/utf16.hpp"
-
 #include <cstddef>
 #include <cstdint>
+
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 namespace {

@@ -1,5 +1,5 @@
 // Manual pages: what stands in the tables is what man shows.
-#include "shared/manual_page.hpp"
+#include "client/manual_page.hpp"
 
 #include "catch.hpp"
 #include "server/manual.hpp"

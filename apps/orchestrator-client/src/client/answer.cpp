@@ -11,7 +11,6 @@
 
 #include "client/decoded.hpp"
 #include "client/explanation.hpp"
-#include "client/fields.hpp"
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
@@ -167,10 +166,10 @@ std::string operation_lines(const Command& command, const Options& options, cons
   }
   // The legacy Details of most operations have the keys under the same names as a report.
   using enum topology::operations::Answer;
-  const topology::operations::Report report{.message = text_at(envelope, "Message"),
-                                            .successor = key_at(details, "SuccessorKey"),
-                                            .instance = key_at(details, "Key"),
-                                            .source = key_at(details, "MasterKey")};
+  const topology::operations::Report report{.message = text_if_any(envelope, "Message"),
+                                            .successor = key_if_any(details, "SuccessorKey"),
+                                            .instance = key_if_any(details, "Key"),
+                                            .source = key_if_any(details, "MasterKey")};
   const bool is_enough = row.answer == yes_or_no || (row.answer == recovery && report.successor) ||
                          ((row.answer == instance || row.answer == moved) && report.instance);
   if (!is_enough) stop_at_shape("no report in it");

@@ -8,8 +8,8 @@
 
 #include "client/commands.hpp"
 #include "client/failure.hpp"
-#include "client/http.hpp"
 #include "client/options.hpp"
+#include "orchestrator/http_outcome.hpp"
 
 namespace orchestrator::client {
 

@@ -1,63 +1,110 @@
 // Errors are worded by render(), as those of any other command.
 #include "client/api_session.hpp"
 
+#include <fstream>
+
 #include "client/answer.hpp"
-#include "client/connection.hpp"
-#include "client/exchange.hpp"
-#include "client/json_access.hpp"
+#include "client/instance_argument.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
+namespace {
 
-Failure cannot_access(const Endpoint& endpoint, const std::string& reason) {
-  return Failure{"Cannot access orchestrator at " + display(endpoint) + ": " + reason};
+// Errors never repeat the token.
+std::string api_token(const Options& options) {
+  std::string text = options.token;
+  if (!options.token_file.empty()) {
+    constexpr std::streamsize longest = 8192;
+    std::ifstream file(options.token_file, std::ios::binary);
+    text.resize(longest);
+    text.resize(static_cast<std::size_t>(file.read(text.data(), longest).gcount()));
+    if (trimmed(text).empty()) throw Stop{Failure{"Cannot read a token from " + options.token_file}};
+  }
+  const std::string_view token = trimmed(text);
+  if (!is_one_word(token)) {
+    const std::string place = options.token_file.empty() ? "ORCHESTRATOR_TOKEN" : options.token_file;
+    throw Stop{Failure{"Invalid token in " + place + ": expected one word"}};
+  }
+  return std::string(token);
 }
 
-Failure no_answer_from(const Endpoint& endpoint, const HttpFailure& failure, const Options& options, Effect effect) {
-  std::string text = (options.socket_path.empty() ? "" : options.socket_path + ": ") + failure.reason;
+}  // namespace
+
+ClientOptions client_options(const Options& options) {
+  if (options.cert_file.empty() && !options.key_file.empty())
+    throw Stop{Failure{"Option --key-file needs --cert-file"}};
+  return {.urls = options.api,
+          .token = api_token(options),
+          .user = options.user,
+          .password = options.password,
+          .ca_file = options.ca_file,
+          .certificate_file = options.cert_file,
+          .key_file = options.key_file,
+          .concurrent_calls = 1,
+          .header = options.header,
+          .socket_path = options.socket_path,
+          .verifies_certificate = options.verifies_certificate};
+}
+
+ApiSession::ApiSession(const Options& options, std::chrono::milliseconds limit, WithoutLeader fallback)
+    : options_(options), access_(client_options(options)) {
+  access_.deadline = std::chrono::steady_clock::now() + limit;
+  access_.without_leader = fallback;
+  access_.trace = [this](const RequestTrace& request) { remember(request); };
+  connect();
+}
+
+void ApiSession::connect() {
+  auto created = Client::create(access_);
+  if (!created) throw Stop{Failure{created.error().message}};
+  client_ = std::move(*created);
+}
+
+void ApiSession::stay_with_node() {
+  access_.only_node = node_;
+  connect();
+}
+
+void ApiSession::remember(const RequestTrace& request) {
+  const auto* const failure = std::get_if<HttpFailure>(&request.outcome);
+  node_ = request.node;
+  was_action_ = request.is_post;
+  may_have_changed_ = request.may_change;
+  answer_ = failure == nullptr ? std::get<HttpAnswer>(request.outcome) : HttpAnswer();
+  no_answer_ = failure == nullptr ? std::nullopt : std::optional(*failure);
+}
+
+Failure ApiSession::cannot_access(const std::string& reason) const {
+  return Failure{"Cannot access orchestrator at " + node_ + ": " + reason};
+}
+
+// Names the remedy, and says if a change may have been made.
+Failure ApiSession::without_answer(const HttpFailure& failure) const {
+  if (node_.empty()) return Failure{failure.reason};
+  std::string text = (options_.socket_path.empty() ? "" : options_.socket_path + ": ") + failure.reason;
   if (failure.mismatch == TlsMismatch::https_required) {
     text += "; load the file client.env that setup wrote, or set ORCHESTRATOR_API to an https:// URL";
   } else if (failure.mismatch == TlsMismatch::untrusted_certificate) {
     text += "; check ORCHESTRATOR_CA_FILE, and the host name in ORCHESTRATOR_API";
   }
-  const bool is_unknown = effect != Effect::reads && failure.delivery == Delivery::maybe_sent;
-  return cannot_access(endpoint, text + (is_unknown ? "; whether the server did it is unknown" : ""));
+  const bool is_unknown = may_have_changed_ && failure.delivery == Delivery::maybe_sent;
+  return cannot_access(text + (is_unknown ? "; whether the server did it is unknown" : ""));
 }
 
-ApiSession::ApiSession(const Options& options, std::chrono::milliseconds limit, WithoutLeader fallback)
-    : http_(value_or_stop(make_http_client(options))),
-      options_(options),
-      endpoints_(value_or_stop(parse_endpoints(options.api))),
-      search_{HttpClient::Clock::now() + limit, fallback} {}
-
-void ApiSession::send(std::shared_ptr<Exchange> exchange) {
-  const auto& request = exchange->request;
-  was_action_ = !request.body.empty();
-  answer_ = {};
-  no_answer_.reset();
-  auto asked = ask_leader(http_, endpoints_, search_, [&](const Endpoint& node) {
-    return HttpRequest{node, request.path_below_api(), request.body};
-  });
-  if (!asked) {
-    no_answer_ = asked.error();
-    exchange->outcome = HttpFailure{asked.error().message};
-    return;
-  }
-  asked_ = asked->leader;
-  if (const auto* failure = std::get_if<HttpFailure>(&asked->outcome)) {
-    no_answer_ = no_answer_from(asked_, *failure, options_, request.changes ? Effect::changes : Effect::reads);
-  } else {
-    answer_ = std::get<HttpAnswer>(asked->outcome);
-  }
-  exchange->outcome = std::move(asked->outcome);
+HttpAnswer ApiSession::get(const std::string& route, Effect effect) {
+  auto answer = blocking(client_->get(route));
+  may_have_changed_ = effect != Effect::reads;
+  if (!answer) throw Stop{failure_of(answer.error())};
+  return *std::move(answer);
 }
 
-std::string ApiSession::message_of(Pending<void> call) {
+std::string ApiSession::message_of(Control::Pending<void> call) {
   wait(std::move(call));
   return text_member(latest_answer(), "message") + "\n";
 }
 
 Failure ApiSession::failure_of(const ControlError& error) const {
-  if (no_answer_) return *no_answer_;
+  if (no_answer_) return without_answer(*no_answer_);
   if (answer_.status == 0) return Failure{escaped(error.message)};  // nothing was sent
   const auto checked = render({"", "", Effect::reads, "", Output::nothing, "", ""}, options_, answer_);
   if (!checked && checked.error().speaker == Speaker::server) {
@@ -65,7 +112,7 @@ Failure ApiSession::failure_of(const ControlError& error) const {
                    .speaker = Speaker::server,
                    .may_be_unknown_name = error.code == ControlErrc::not_found || checked.error().may_be_unknown_name};
   }
-  return cannot_access(asked_, checked || answer_.status == 200 ? escaped(error.message) : checked.error().message);
+  return cannot_access(checked || answer_.status == 200 ? escaped(error.message) : checked.error().message);
 }
 
 bool ApiSession::needs_legacy_route() const {
@@ -77,10 +124,6 @@ bool ApiSession::needs_legacy_route() const {
 
 boost::json::value ApiSession::latest_answer() const {
   return json_of(answer_);
-}
-
-Endpoint ApiSession::leader() {
-  return value_or_stop(find_leader(http_, endpoints_, search_));
 }
 
 }  // namespace orchestrator::client

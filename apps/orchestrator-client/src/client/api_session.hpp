@@ -1,37 +1,41 @@
-// ApiSession: the Control of one command, with the client's connection options and one time limit.
+// ApiSession: the Client of one command, with one time limit for all its calls.
 #pragma once
 
 #include <boost/json/value.hpp>
 #include <chrono>
+#include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "client/commands.hpp"
 #include "client/json_access.hpp"
-#include "client/leader.hpp"
 #include "client/options.hpp"
-#include "orchestrator/control.hpp"
+#include "orchestrator/client.hpp"
 
 namespace orchestrator::client {
 
-Failure cannot_access(const Endpoint& endpoint, const std::string& reason);
-// Names the remedy, and says if a change may have been made.
-Failure no_answer_from(const Endpoint& endpoint, const HttpFailure& failure, const Options& options, Effect effect);
+// Stops (client/json_access.hpp) if the token file cannot be used.
+ClientOptions client_options(const Options& options);
 
-// Its functions block, and stop (client/json_access.hpp) where they have no result.
-class ApiSession final : public Control {
+// Its functions block, and stop where they have no result.
+class ApiSession {
  public:
   ApiSession(const Options& options, std::chrono::milliseconds limit, WithoutLeader fallback);
+  ApiSession(const ApiSession&) = delete;
+  ApiSession& operator=(const ApiSession&) = delete;
+
+  Client* operator->() { return client_.get(); }
 
   template <class T>
-  T wait(Pending<T> call) {
+  T wait(Control::Pending<T> call) {
     auto result = blocking(std::move(call));
     if (!result) throw Stop{failure_of(result.error())};
     return std::move(result).value();
   }
   // What the leader says of the change, as a line.
-  std::string message_of(Pending<void> call);
+  std::string message_of(Control::Pending<void> call);
+  // The answer of a legacy route, whatever its status.
+  HttpAnswer get(const std::string& route, Effect effect);
 
   // The error of the latest call, in the words of any other command.
   [[nodiscard]] Failure failure_of(const ControlError& error) const;
@@ -39,28 +43,27 @@ class ApiSession final : public Control {
   // release, a proxy passes only GET, or a token for some clusters needs the cluster in the path.
   [[nodiscard]] bool needs_legacy_route() const;
   [[nodiscard]] boost::json::value latest_answer() const;
+  // The URL of the node that was asked last.
+  [[nodiscard]] const std::string& node() const { return node_; }
+  [[nodiscard]] Failure cannot_access(const std::string& reason) const;
 
-  Endpoint leader();
-  // From now on, asks only the node that has answered last.
-  void stay_with_node() { endpoints_ = {asked_}; }
-  // From now on, asks only this node, with a new time limit.
-  void redirect(const Endpoint& node, std::chrono::milliseconds limit) {
-    endpoints_ = {node};
-    search_.deadline = HttpClient::Clock::now() + limit;
-  }
+  // From now on, asks only that node.
+  void stay_with_node();
 
  private:
-  void send(std::shared_ptr<Exchange> exchange) override;
+  void connect();
+  void remember(const RequestTrace& request);
+  [[nodiscard]] Failure without_answer(const HttpFailure& failure) const;
 
-  HttpClient http_;
   Options options_;
-  std::vector<Endpoint> endpoints_;
-  LeaderSearch search_;
+  ClientOptions access_;
   // Of the latest call:
-  Endpoint asked_;
+  std::string node_;
   bool was_action_ = false;
+  bool may_have_changed_ = false;
   HttpAnswer answer_;
-  std::optional<Failure> no_answer_;
+  std::optional<HttpFailure> no_answer_;
+  std::unique_ptr<Client> client_;  // last, because its thread writes the members above
 };
 
 }  // namespace orchestrator::client

@@ -8,7 +8,6 @@
 
 #include "client/answer.hpp"
 #include "client/api_session.hpp"
-#include "client/connection.hpp"
 #include "client/instance_argument.hpp"
 #include "client/json_output.hpp"
 #include "client/overview.hpp"
@@ -20,8 +19,8 @@ namespace orchestrator::client {
 namespace {
 
 // It can be accessed, but answers as if there were no such path.
-Failure no_such_path(const Endpoint& endpoint, std::string_view path) {
-  return Failure{"orchestrator at " + display(endpoint) + " has no '" + std::string(path.substr(0, path.find('?'))) +
+Failure no_such_path(const std::string& node, std::string_view path) {
+  return Failure{"orchestrator at " + node + " has no '" + std::string(path.substr(0, path.find('?'))) +
                  "' (404 Not Found): its release lacks that, or the URL is not that of its API"};
 }
 
@@ -97,37 +96,25 @@ std::optional<Result<std::string>> call_control(const Command& command, const Op
   }
 }
 
-Result<std::string> send(const Command& command, const Options& options, const std::string& path, const Warn& warn) {
-  const auto endpoints = parse_endpoints(options.api);
-  if (!endpoints) return endpoints.error();
-  const auto deadline = HttpClient::Clock::now() + time_limit(command, options);
-  auto http = make_http_client(options);
-  if (!http) return http.error();
-  const bool shows_progress = options.progress && warn && !options.dry_run && command.output == Output::report &&
-                              command.effect != Effect::reads;
-  const LeaderSearch search{deadline, fallback_of(command)};
-  if (command.output == Output::api_url) {
-    const auto leader = find_leader(*http, *endpoints, search);
-    if (!leader) return leader.error();
-    return display(*leader) + "\n";
-  }
+Result<std::string> send(const Command& command, const Options& options, const std::string& path,
+                         const Warn& warn) try {
+  ApiSession api(options, time_limit(command, options), fallback_of(command));
+  if (command.output == Output::api_url) return api.wait(api->leader()) + "\n";
   std::optional<Progress> progress;
-  const auto asked = ask_leader(*http, *endpoints, search, [&](const Endpoint& leader) {
-    if (shows_progress) progress.emplace(options, leader, warn);
-    return HttpRequest{leader, progress ? path + "&tag=" + progress->tag() : path};
-  });
+  if (options.progress && warn && !options.dry_run && command.output == Output::report &&
+      command.effect != Effect::reads) {
+    progress.emplace(options, warn);
+  }
+  const auto answer = api.get(progress ? path + "&tag=" + progress->tag() : path, command.effect);
   progress.reset();
-  if (!asked) return asked.error();
-  const auto& [leader, outcome] = *asked;
-  if (const auto* failure = std::get_if<HttpFailure>(&outcome))
-    return no_answer_from(leader, *failure, options, command.effect);
-  const auto& answer = std::get<HttpAnswer>(outcome);
   auto result = render(command, options, answer);
   if (options.json && prints_whole_answer(command.output)) result = as_json(result, answer);
   if (warn) std::ranges::for_each(notes_in(command, options, answer), warn);
   if (options.strict && has_ended_with_errors(answer)) return with_strict_status(result);
   if (result || result.error().speaker == Speaker::server) return result;
-  return answer.status == 404 ? no_such_path(leader, path) : cannot_access(leader, result.error().message);
+  return answer.status == 404 ? no_such_path(api.node(), path) : api.cannot_access(result.error().message);
+} catch (const Stop& stop) {
+  return stop.failure;
 }
 
 // The bracket at the end of the instance's line in the tree.
@@ -147,7 +134,7 @@ Result<std::string> status_of(std::string_view key, const Options& options) {
 // Scripts read the drawing in the legacy answer, so the servers are added to that.
 std::string tree_as_json(const std::string& answer, const Options& options) {
   ApiSession api(options, options.timeout, WithoutLeader::denying_node);
-  const auto servers = blocking(api.topology(options.alias.empty() ? options.instance : options.alias));
+  const auto servers = blocking(api->topology(options.alias.empty() ? options.instance : options.alias));
   if (!servers && !api.needs_legacy_route()) throw Stop{api.failure_of(servers.error())};
   return servers ? with_servers(answer, *servers) : answer;
 }

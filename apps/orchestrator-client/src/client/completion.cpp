@@ -11,7 +11,7 @@
 #include "client/known_names.hpp"
 #include "client/names.hpp"
 #include "client/topics.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

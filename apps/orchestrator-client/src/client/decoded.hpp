@@ -1,18 +1,18 @@
 // Reads a result of Control from the answer of a legacy route, which has the same objects.
 #pragma once
 
+#include <boost/json/serialize.hpp>
+
 #include "client/json_access.hpp"
-#include "client/results.hpp"
+#include "orchestrator/client.hpp"
 
 namespace orchestrator::client {
 
 template <class T>
-T decoded(const boost::json::value& from) try {
-  T result;
-  decode(from, result);
-  return result;
-} catch (const std::exception&) {
-  stop_at_shape("a member is missing or of another type");
+T decoded(const boost::json::value& from) {
+  auto result = parse_result<T>(boost::json::serialize(from));
+  if (!result) stop_at_shape(result.error().message);
+  return *std::move(result);
 }
 
 template <class T>

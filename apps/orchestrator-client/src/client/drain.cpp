@@ -6,7 +6,7 @@
 #include <set>
 
 #include "client/progress.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -27,16 +27,16 @@ ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction
   wanted.owner = options.owner;
   wanted.duration = in.duration_or(wanted.duration);
   wanted.timeout = std::max(seconds(1), std::chrono::floor<seconds>(options.recovery_timeout));
-  const Progress progress(options, in.api.leader(), show);
+  const Progress progress(options, show);
   wanted.tag = progress.tag();
   const bool drains = direction == Direction::drain;
   if (const auto& site = options.data_center; !site.empty()) {
-    return blocking(drains ? in.api.drain_data_center(site, wanted) : in.api.undrain_data_center(site, wanted));
+    return blocking(drains ? in.api->drain_data_center(site, wanted) : in.api->undrain_data_center(site, wanted));
   }
   std::vector<topology::InstanceKey> servers;
   for (const auto name : words_of(options.instance, ", \t\r\n")) servers.push_back(in.server(name));
-  if (direction == Direction::retire) return blocking(in.api.retire_servers(servers, wanted));
-  return blocking(drains ? in.api.drain(servers, wanted) : in.api.undrain(servers, wanted));
+  if (direction == Direction::retire) return blocking(in.api->retire_servers(servers, wanted));
+  return blocking(drains ? in.api->drain(servers, wanted) : in.api->undrain(servers, wanted));
 }
 
 Failure drain_failure(const ApiSession& api, const ControlError& error, Direction direction) {

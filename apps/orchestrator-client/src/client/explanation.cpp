@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "client/decoded.hpp"
-#include "client/fields.hpp"
 #include "client/readiness.hpp"
 #include "client/report.hpp"
 #include "topology/remedy.hpp"
@@ -119,16 +118,16 @@ std::string explanation_lines(const ClusterExplanation& explanation) {
 
 std::string plan_lines(const boost::json::value& plan) {
   std::string lines = "Dry run, nothing was changed: ";
-  lines += result_line({.failed = key_at(plan, "FailedKey"),
-                        .successor = key_at(plan, "SuccessorKey"),
-                        .message = text_at(plan, "Message")});
+  lines += result_line({.failed = key_if_any(plan, "FailedKey"),
+                        .successor = key_if_any(plan, "SuccessorKey"),
+                        .message = text_if_any(plan, "Message")});
   lines += candidate_lines(decoded_list<CandidateSummary>(member(plan, "Verdicts")));
-  const auto steps = list_of(member(plan, "Steps"));
+  const auto steps = decoded_list<topology::recovery::StepReport>(member(plan, "Steps"));
   lines += steps.empty() ? "" : "Steps:\n";
-  for (const auto& step : steps) lines += "  " + step_line(decoded<topology::recovery::StepReport>(step)) + "\n";
+  for (const auto& step : steps) lines += "  " + step_line(step) + "\n";
   const std::string blockers = blocker_lines(decoded_list<ClusterExplanation::Blocker>(member(plan, "Blockers")));
   const auto statements = decoded_list<topology::operations::Statement>(member_or_null(plan, "Statements"));
-  return lines + effect_lines(statements, text_at(plan, "Tree")) +
+  return lines + effect_lines(statements, text_if_any(plan, "Tree")) +
          (blockers.empty() ? "" : "Automatic recovery is blocked:\n" + blockers);
 }
 

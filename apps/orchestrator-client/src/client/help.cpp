@@ -9,7 +9,7 @@
 #include "client/nearest.hpp"
 #include "client/report.hpp"
 #include "client/topics.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

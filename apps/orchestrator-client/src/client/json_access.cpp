@@ -76,6 +76,21 @@ std::string text_member(const json::value& value, std::string_view name) {
   return text_of(member(value, name));
 }
 
+std::string text_if_any(const boost::json::value& value, std::string_view name) {
+  const auto* const text = member_or_null(value, name).if_string();
+  return text == nullptr ? std::string() : std::string(*text);
+}
+
+std::optional<topology::InstanceKey> key_if_any(const boost::json::value& value, std::string_view name) {
+  const auto& key = member_or_null(value, name);
+  const auto hostname = text_if_any(key, "Hostname");
+  if (hostname.empty()) return std::nullopt;
+  boost::system::error_code error;
+  const auto port = member(key, "Port").to_number<std::uint16_t>(error);
+  if (error) stop_at_shape("a port was expected");
+  return topology::InstanceKey{hostname, port};
+}
+
 std::string lines_or_stop(std::string lines, bool is_success) {
   if (!is_success) throw Stop{Failure{.message = {}, .output = std::move(lines), .speaker = Speaker::server}};
   return lines;

@@ -3,6 +3,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -38,6 +39,9 @@ std::string raw_text_of(const boost::json::value& value);
 // The same, escaped.
 std::string text_of(const boost::json::value& value);
 std::string text_member(const boost::json::value& value, std::string_view name);
+// Of members that earlier releases lack. The text is not escaped.
+std::string text_if_any(const boost::json::value& value, std::string_view name);
+std::optional<topology::InstanceKey> key_if_any(const boost::json::value& value, std::string_view name);
 // host:port of an InstanceKey.
 std::string key_text(const boost::json::value& key);
 std::string key_text(const topology::InstanceKey& key);

@@ -5,7 +5,7 @@
 
 #include "client/answer.hpp"
 #include "client/json_access.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -12,7 +12,7 @@
 #include "client/instance_argument.hpp"
 #include "client/known_names.hpp"
 #include "client/nearest.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/instance_name.hpp"
 
 namespace orchestrator::client {
@@ -86,7 +86,7 @@ std::vector<std::string Options::*> server_arguments(const Command& command, con
 
 // Empty if the leader knows no such cluster or server, denies access, or lacks the route.
 std::vector<InstanceSummary> servers_around(ApiSession& api, std::string_view name) {
-  auto servers = blocking(api.topology(name));
+  auto servers = blocking(api->topology(name));
   if (servers) return *std::move(servers);
   // Otherwise the leader could take an alias for a part of a host name.
   if (servers.error().code == ControlErrc::unavailable) throw Stop{api.failure_of(servers.error())};
@@ -119,7 +119,7 @@ bool is_unknown(std::string_view lookup, std::string_view name, const Options& o
   const auto answer = ask_about(lookup, name, options);
   if (answer || !answer.error().may_be_unknown_name) return false;
   ApiSession api(options, options.timeout, WithoutLeader::denying_node);
-  const auto servers = blocking(api.topology(name));
+  const auto servers = blocking(api->topology(name));
   return servers ||
          (servers.error().code != ControlErrc::access_denied && servers.error().code != ControlErrc::unavailable);
 }
@@ -188,7 +188,7 @@ Options with_names_resolved(const Command& command, Options options, const Warn&
       if (command.output == Output::master_key) options.command = "which-cluster-master";
       continue;
     }
-    const auto clusters = api.wait(api.health(name));
+    const auto clusters = api.wait(api->health(name));
     if (clusters.size() != 1) stop_at_shape("one cluster was expected");
     options.*argument = value_or_stop(server_meant_by(clusters.front(), command, argument));
     if (warn && command.effect != Effect::reads) warn("using " + options.*argument + " of cluster " + escaped(name));

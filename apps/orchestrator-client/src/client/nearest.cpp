@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "shared/edit_distance.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -6,7 +6,7 @@
 #include "client/answer.hpp"
 #include "client/progress.hpp"
 #include "client/report.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/operations/table.hpp"
 
 namespace orchestrator::client {
@@ -33,18 +33,18 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
       row.destination == operations::Given::none ? std::nullopt : server_if_given(options.destination);
   std::optional<Progress> progress;
   const bool shows_steps = options.progress || (row.kind == operations::Kind::rebuild && !options.json);
-  if (shows_steps && in.warn && !options.dry_run) progress.emplace(options, in.api.leader(), in.warn);
+  if (shows_steps && in.warn && !options.dry_run) progress.emplace(options, in.warn);
   if (row.kind == operations::Kind::takeover) {
     auto wanted = with_options(SwitchoverOptions(), options, progress);
     wanted.candidate = destination;
     wanted.expected_master = options.expected_master;
     wanted.dry_run = options.dry_run;
-    return blocking(in.api.switchover(in.cluster(), wanted));
+    return blocking(in.api->switchover(in.cluster(), wanted));
   }
   auto request =
       with_options(operations::Request(row.name, in.server(options.instance), destination), options, progress);
   if (row.value_kind == operations::Value::method) request.value = options.method;
-  return blocking(options.dry_run ? in.api.dry_run(request) : in.api.run(request));
+  return blocking(options.dry_run ? in.api->dry_run(request) : in.api->run(request));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 #include "client/instance_argument.hpp"
 #include "client/nearest.hpp"
 #include "client/positional.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -123,7 +123,7 @@ void keep_timeout(Options& options, std::string_view value) {
 }
 
 po::value_semantic* skip_certificate_check(Options& options) {
-  return po::bool_switch()->notifier([&options](bool) { options.certificate_check = CertificateCheck::skipped; });
+  return po::bool_switch()->notifier([&options](bool) { options.verifies_certificate = false; });
 }
 
 // clang-format off
@@ -286,7 +286,7 @@ std::optional<Failure> read_environment(const Variables& environment, const po::
   options.password = get("ORCHESTRATOR_AUTH_PASSWORD");
   options.ca_file = get("ORCHESTRATOR_CA_FILE");
   const auto insecure = get("ORCHESTRATOR_INSECURE");
-  if (insecure == "1" || insecure == "true") options.certificate_check = CertificateCheck::skipped;
+  if (insecure == "1" || insecure == "true") options.verifies_certificate = false;
   for (const auto& [variable, name] :
        {std::pair{"ORCHESTRATOR_AUTH_USER_HEADER", "headers-auth"}, std::pair{"ORCHESTRATOR_TIMEOUT", "timeout"}}) {
     if (get(variable).empty()) continue;

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "client/failure.hpp"
-#include "client/http.hpp"
 
 namespace orchestrator::client {
 
@@ -70,7 +69,7 @@ struct Options {
   std::string ca_file = {};
   std::string cert_file = {};
   std::string key_file = {};
-  CertificateCheck certificate_check = CertificateCheck::required;
+  bool verifies_certificate = true;
   bool dry_run = false;
   bool accept_data_loss = false;
   std::string allow{};  // names of refusals, separated by commas

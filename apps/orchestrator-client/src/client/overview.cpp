@@ -128,14 +128,14 @@ struct Screen {
 
 std::string show_status(const Invocation& in) {
   auto& api = in.api;
-  const auto group = blocking(api.group());
+  const auto group = blocking(api->group());
   if (!group && api.failure_of(group.error()).speaker == Speaker::client) throw Stop{api.failure_of(group.error())};
   json::object answers{{"Group", group ? api.latest_answer() : json::value()}};
   api.stay_with_node();
   Screen screen;
   auto summary = group ? *group : GroupSummary();
   if (!summary.has_member_list) {
-    const auto own = blocking(api.node_problems());
+    const auto own = blocking(api->node_problems());
     if (own && !own->empty()) {
       summary.problems = *own;
       answers["Node"] = api.latest_answer();
@@ -143,12 +143,12 @@ std::string show_status(const Invocation& in) {
   }
   screen.add_group(summary);
   if (group && group->has_member_list && group->leader.empty()) {
-    const auto known = blocking(api.clusters());
+    const auto known = blocking(api->clusters());
     answers["Error"] = "orchestrator has no leader";
     answers["LastKnownMasters"] = known ? api.latest_answer() : json::value();
     screen.add_last_known(known ? *known : std::vector<topology::ClusterInfo>());
   } else {
-    const auto clusters = api.wait(api.health(in.cluster()));
+    const auto clusters = api.wait(api->health(in.cluster()));
     if (in.options.json) answers["Clusters"] = api.latest_answer();
     screen.add_clusters(clusters);
     if (!in.cluster().empty() && clusters.size() == 1) screen.add_members(clusters.front());

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "shared/utf16.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -21,21 +21,29 @@ std::string random_tag() {
 
 }  // namespace
 
-Progress::Progress(const Options& options, const Endpoint& endpoint, const Warn& show)
-    : tag_(random_tag()), thread_([this, &options, endpoint, &show] { poll(options, endpoint, show); }) {}
+Progress::Progress(const Options& options, const Warn& show)
+    : tag_(random_tag()), thread_([this, &options, &show] { poll(options, show); }) {}
 
 Progress::~Progress() {
   finish_.set_value();
   thread_.join();
 }
 
-void Progress::poll(const Options& options, const Endpoint& endpoint, const Warn& show) const try {
+void Progress::poll(const Options& options, const Warn& show) const try {
   if (finished_.wait_for(first_poll) == std::future_status::ready) return;
-  ApiSession api(options, poll_timeout, WithoutLeader::fail);
+  auto access = client_options(options);
+  access.timeout = poll_timeout;
+  auto client = Client::create(access).value();
   std::size_t shown = 0;
   do {
-    api.redirect(endpoint, poll_timeout);
-    const auto running = blocking(api.running());
+    // A search for the leader before each poll would not fit into the timeout of a distant client.
+    if (access.only_node.empty()) {
+      const auto leader = blocking(client->leader());
+      if (!leader) continue;
+      access.only_node = *leader;
+      client = Client::create(access).value();
+    }
+    const auto running = blocking(client->running());
     if (!running) continue;
     for (const auto& [request, steps] : *running) {
       for (; request.tag == tag_ && shown < steps.size(); ++shown) {

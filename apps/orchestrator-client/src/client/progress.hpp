@@ -5,17 +5,16 @@
 #include <string>
 #include <thread>
 
-#include "client/endpoint.hpp"
 #include "client/run.hpp"
 
 namespace orchestrator::client {
 
 // From a second after its construction on, polls running-operations on a thread of its own and passes each new step
-// of the operation named tag() to `show`. Failed polls are ignored. The destructor waits for a poll, a second at most.
-// The options and `show` outlive it.
+// of the operation named tag() to `show`. Failed polls are ignored. The destructor waits for a poll, two seconds at
+// most. The options and `show` outlive it.
 class Progress {
  public:
-  Progress(const Options& options, const Endpoint& endpoint, const Warn& show);
+  Progress(const Options& options, const Warn& show);
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
   ~Progress();
@@ -24,7 +23,7 @@ class Progress {
   [[nodiscard]] const std::string& tag() const noexcept { return tag_; }
 
  private:
-  void poll(const Options& options, const Endpoint& endpoint, const Warn& show) const;
+  void poll(const Options& options, const Warn& show) const;
 
   std::string tag_;
   std::promise<void> finish_;

@@ -5,8 +5,8 @@
 
 #include "client/arguments.hpp"
 #include "client/help.hpp"
+#include "client/manual_page.hpp"
 #include "client/topics.hpp"
-#include "shared/manual_page.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -7,8 +7,7 @@
 
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
-#include "shared/http_encoding.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -10,8 +10,7 @@
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 #include "client/shell_values.hpp"
-#include "shared/http_encoding.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

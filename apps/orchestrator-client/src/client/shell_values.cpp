@@ -7,8 +7,8 @@
 #include <array>
 #include <cstdlib>
 
-#include "shared/text.hpp"
-#include "shared/user_name.hpp"
+#include "orchestrator/text.hpp"
+#include "orchestrator/user_name.hpp"
 
 namespace orchestrator::client {
 namespace {

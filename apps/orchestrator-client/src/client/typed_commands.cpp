@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 
-#include "client/backup.hpp"
 #include "client/drain.hpp"
 #include "client/explanation.hpp"
 #include "client/group.hpp"
@@ -15,8 +14,7 @@
 #include "client/recoveries.hpp"
 #include "client/stores.hpp"
 #include "client/what_if.hpp"
-#include "shared/simple_duration.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -37,35 +35,41 @@ std::string protect_cluster(const Invocation& in) {
   if (const auto& text = in.options.write_alone_after; !text.empty()) {
     wanted.write_alone_after = std::chrono::seconds(parse_number<std::int64_t>(text).value_or(-1));
   }
-  return in.api.message_of(in.api.protect(in.cluster(), wanted));
+  return in.api.message_of(in.api->protect(in.cluster(), wanted));
 }
 
 std::string pause_cluster(const Invocation& in) {
   return in.api.message_of(
-      in.api.pause(in.cluster(), in.options.reason, in.duration_or(std::chrono::hours(1)), in.options.owner));
+      in.api->pause(in.cluster(), in.options.reason, in.duration_or(std::chrono::hours(1)), in.options.owner));
 }
 
 std::string create_token(const Invocation& in) {
   TokenRequest token{.name = in.options.name, .role = in.options.role};
   if (!in.options.clusters.empty()) token.clusters = in.options.clusters;
   token.lifetime = in.duration_or(token.lifetime);
-  return escaped(in.api.wait(in.api.create_token(token)).secret) + "\n";
+  return escaped(in.api.wait(in.api->create_token(token)).secret) + "\n";
 }
 
 std::string revoke_token(const Invocation& in) {
-  in.api.wait(in.api.revoke_token(in.options.name));
+  in.api.wait(in.api->revoke_token(in.options.name));
   return escaped(in.options.name) + "\n";
+}
+
+std::string write_backup(const Invocation& in) {
+  const auto backup = in.api.wait(in.api->backup());
+  if (const auto saved = save_backup(in.options.file, backup); !saved) throw Stop{Failure{saved.error().message}};
+  return in.options.file + ": " + std::to_string(backup.size()) + " bytes\n";
 }
 
 std::string show_audit(const Invocation& in) {
   const auto server = in.options.instance.empty() ? "" : key_text(in.server(in.options.instance));
   const auto cluster = server.empty() ? in.options.alias : "";
-  return audit_lines(in.api.wait(in.api.audit({.cluster = cluster, .instance = server})));
+  return audit_lines(in.api.wait(in.api->audit({.cluster = cluster, .instance = server})));
 }
 
 std::string show_recoveries(const Invocation& in) {
   return recovery_lines(
-      in.api.wait(in.options.alias.empty() ? in.api.recoveries() : in.api.recoveries_of(in.options.alias)),
+      in.api.wait(in.options.alias.empty() ? in.api->recoveries() : in.api->recoveries_of(in.options.alias)),
       in.options.is_terminal ? CauseAs::words : CauseAs::code);
 }
 
@@ -78,40 +82,40 @@ using In = const Invocation&;
 
 // clang-format off
 constexpr auto typed_rows = std::to_array<TypedRow>({
-  {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api.acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
-  {"ack-lost-protection", [](In in) { return in.api.message_of(in.api.acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
-  {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api.tokens())); }},
+  {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api->acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
+  {"ack-lost-protection", [](In in) { return in.api.message_of(in.api->acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
+  {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api->tokens())); }},
   {"attach-replica", run_operation},
   {"audit", show_audit},
   {"audit-recovery", show_recoveries},
-  {"audit-recovery-steps", [](In in) { return recovery_step_table(in.api.wait(in.api.recovery_steps(in.options.uid))); }},
-  {"backup", [](In in) { return value_or_stop(save_backup(in.options.file, in.api.wait(in.api.backup()))); }},
+  {"audit-recovery-steps", [](In in) { return recovery_step_table(in.api.wait(in.api->recovery_steps(in.options.uid))); }},
+  {"backup", write_backup},
   {"create-api-token", create_token},
   {"drain", drain_servers},
-  {"explain", [](In in) { return explanation_lines(in.api.wait(in.api.explain(in.cluster()))); }},
-  {"failover-readiness", [](In in) { return readiness_lines(in.api.wait(in.api.check_readiness(in.cluster()))); }},
-  {"kv-status", [](In in) { return store_lines(in.api.wait(in.api.stores(in.cluster()))); }},
+  {"explain", [](In in) { return explanation_lines(in.api.wait(in.api->explain(in.cluster()))); }},
+  {"failover-readiness", [](In in) { return readiness_lines(in.api.wait(in.api->check_readiness(in.cluster()))); }},
+  {"kv-status", [](In in) { return store_lines(in.api.wait(in.api->stores(in.cluster()))); }},
   {"pause", pause_cluster},
   {"protect", protect_cluster},
-  {"proxysql-servers", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), true); }},
-  {"proxysql-test", [](In in) { return proxy_lines(in.api.wait(in.api.proxies()), false); }},
-  {"raft-status", [](In in) { return group_lines(in.api.wait(in.api.group())); }},
+  {"proxysql-servers", [](In in) { return proxy_lines(in.api.wait(in.api->proxies()), true); }},
+  {"proxysql-test", [](In in) { return proxy_lines(in.api.wait(in.api->proxies()), false); }},
+  {"raft-status", [](In in) { return group_lines(in.api.wait(in.api->group())); }},
   {"rebuild", run_operation},
   {"rehearse-rescue", run_operation},
   {"rejoin", run_operation},
-  {"reload", [](In in) { return in.api.message_of(in.api.reload()); }},
+  {"reload", [](In in) { return in.api.message_of(in.api->reload()); }},
   {"repair", run_operation},
-  {"resume", [](In in) { return in.api.message_of(in.api.resume(in.cluster())); }},
+  {"resume", [](In in) { return in.api.message_of(in.api->resume(in.cluster())); }},
   {"retire", retire_servers},
-  {"retire-kv-key", [](In in) { return in.api.message_of(in.api.retire_key(in.options.key)); }},
-  {"retire-kv-store", [](In in) { return in.api.message_of(in.api.retire_store(in.options.store)); }},
+  {"retire-kv-key", [](In in) { return in.api.message_of(in.api->retire_key(in.options.key)); }},
+  {"retire-kv-store", [](In in) { return in.api.message_of(in.api->retire_store(in.options.store)); }},
   {"revoke-api-token", revoke_token},
-  {"set-cluster-alias", [](In in) { return in.api.message_of(in.api.set_alias(in.cluster(), in.options.name)); }},
+  {"set-cluster-alias", [](In in) { return in.api.message_of(in.api->set_alias(in.cluster(), in.options.name)); }},
   {"status", show_status},
   {"switchover", run_operation},
   {"undrain", undrain_servers},
-  {"unprotect", [](In in) { return in.api.message_of(in.api.unprotect(in.cluster())); }},
-  {"what-if", [](In in) { return what_if_lines(in.api.wait(in.api.what_if_outage({in.options.kill, in.options.kill_dc}))); }},
+  {"unprotect", [](In in) { return in.api.message_of(in.api->unprotect(in.cluster())); }},
+  {"what-if", [](In in) { return what_if_lines(in.api.wait(in.api->what_if_outage({in.options.kill, in.options.kill_dc}))); }},
 });
 // clang-format on
 

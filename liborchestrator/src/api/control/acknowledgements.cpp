@@ -8,7 +8,7 @@
 #include "api/health_query.hpp"
 #include "api/recorded_cluster.hpp"
 #include "api/request_values.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::api::control {
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "api/route_table.hpp"
-#include "shared/text.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -11,8 +11,7 @@ add_library(orchestrator_doctor STATIC
   running_server.cpp
   server_question.cpp
   stores.cpp)
-orchestrator_configure_target(orchestrator_doctor)
-target_include_directories(orchestrator_doctor PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+orchestrator_configure_part(orchestrator_doctor)
 target_link_libraries(orchestrator_doctor
   PUBLIC orchestrator_configuration
-  PRIVATE orchestrator::control orchestrator_group orchestrator_http orchestrator_logging orchestrator_server orchestrator_state Boost::json fmt::fmt)
+  PRIVATE orchestrator::control orchestrator_group orchestrator_http orchestrator_logging orchestrator_node orchestrator_state Boost::json fmt::fmt)

@@ -1,6 +1,4 @@
 // Checks that a new group may be founded here, and founds it.
-#include "server/disaster_commands.hpp"
-
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,34 +7,38 @@
 #include <utility>
 
 #include "group/founding.hpp"
+#include "group/group.hpp"
 #include "group/node_ports.hpp"
 #include "group/old_group_check.hpp"
 #include "group/survivor_log.hpp"
 #include "node/backend.hpp"
+#include "node/settings_data.hpp"
+#include "orchestrator/local_node.hpp"
 #include "settings/group_settings.hpp"
 #include "shared/backup_envelope.hpp"
 
 namespace orchestrator {
 namespace {
 
-group::Error refusal(std::string text) {
+group::Error founding_refusal(std::string text) {
   return consensus::make_error(consensus::Errc::invalid_argument, std::move(text));
 }
 
 group::Result<group::GroupOptions> options_of_stopped_node(const Configuration& configuration) {
   const auto folder = group_options(configuration).folder;
   if (folder.empty()) {
-    return refusal("this server keeps no log on disk; set RaftEnabled and RaftDataDir, or SQLite3DataFile");
+    return founding_refusal("this server keeps no log on disk; set RaftEnabled and RaftDataDir, or SQLite3DataFile");
   }
   // The server could not open files that root has made in its directory.
   struct stat found{};
   const bool exists = ::stat(folder.c_str(), &found) == 0 || ::stat(folder.parent_path().c_str(), &found) == 0;
   if (exists && ::geteuid() == 0 && found.st_uid != 0) {
-    return refusal(fmt::format("{} belongs to user {}; run this command as that user", folder.string(), found.st_uid));
+    return founding_refusal(
+        fmt::format("{} belongs to user {}; run this command as that user", folder.string(), found.st_uid));
   }
   auto options = named_group_options(configuration, machine_name());
   if (!options) {
-    return refusal(options.error().context);
+    return founding_refusal(options.error().context);
   }
   if (configuration.raft.enabled) {
     options->configured = {.nodes = configuration.raft.nodes, .join = configuration.raft.join};
@@ -50,7 +52,7 @@ group::Result<std::string> read_backup_file(const std::filesystem::path& path) {
   const auto size = std::filesystem::file_size(path, code);
   std::ifstream file(path, std::ios::binary);
   if (code || !file) {
-    return refusal(
+    return founding_refusal(
         fmt::format("{}: {}", path.string(), code ? code.message() : std::generic_category().message(errno)));
   }
   std::string bytes(group::backup_header.size(), '\0');
@@ -66,11 +68,11 @@ group::Result<std::string> found(const Configuration& configuration, const group
                                  group::Founding founding) {
   const auto old_state = set_state_aside(configuration, machine_name());
   if (!old_state) {
-    return refusal(old_state.error().message());
+    return founding_refusal(old_state.error().message());
   }
   const auto founded = group::found_group(options, std::move(founding));
   if (!founded) {
-    return refusal(founded.error().message());
+    return founding_refusal(founded.error().message());
   }
   std::string report = fmt::format("{} is now the only voter of the new group {}.\n", options.name, founded->group_id);
   if (!founded->former_log.empty()) {
@@ -84,23 +86,21 @@ group::Result<std::string> found(const Configuration& configuration, const group
          (configuration.raft.enabled ? "Start it, then start the other nodes; they join it.\n" : "Start it.\n");
 }
 
-}  // namespace
-
-group::Result<std::string> restore_backup(const Configuration& configuration, const std::filesystem::path& file) {
+group::Result<std::string> found_from_backup(const Configuration& configuration, const std::filesystem::path& file) {
   const auto bytes = read_backup_file(file);
   if (!bytes) {
     return bytes.error();
   }
   auto backup = group::decode_backup(*bytes);
   if (!backup) {
-    return refusal(file.string() + " " + backup.error().context);
+    return founding_refusal(file.string() + " " + backup.error().context);
   }
   const auto options = options_of_stopped_node(configuration);
   if (!options) {
     return options.error();
   }
   if (group::has_log(options->folder) || std::filesystem::exists(options->folder / "snapshots")) {
-    return refusal(
+    return founding_refusal(
         fmt::format("{} is not empty. Stop the server and move the directory away, or use refound to keep "
                     "the state that is in it",
                     options->folder.string()));
@@ -110,7 +110,7 @@ group::Result<std::string> restore_backup(const Configuration& configuration, co
   original.configuration = backup->manifest.meta.configuration;
   const auto answers = group::ask_old_group(*options, original.configuration);
   if (auto blocker = group::restore_blocker(original, options->configured, answers); !blocker.empty()) {
-    return refusal(std::move(blocker));
+    return founding_refusal(std::move(blocker));
   }
   auto report = found(configuration, *options, {std::move(*backup), original.configuration, {}});
   if (report) {
@@ -121,9 +121,9 @@ group::Result<std::string> restore_backup(const Configuration& configuration, co
   return report;
 }
 
-group::Result<std::string> refound_group(const Configuration& configuration) {
+group::Result<std::string> found_from_survivor(const Configuration& configuration) {
   if (!configuration.raft.enabled) {
-    return refusal("RaftEnabled is not set, so this server has no group");
+    return founding_refusal("RaftEnabled is not set, so this server has no group");
   }
   const auto options = options_of_stopped_node(configuration);
   if (!options) {
@@ -131,12 +131,13 @@ group::Result<std::string> refound_group(const Configuration& configuration) {
   }
   const auto survivor = group::read_survivor(*options);
   if (!survivor) {
-    return refusal(survivor.error().context + ". Run refound on a stopped node that has its data, or restore a backup");
+    return founding_refusal(survivor.error().context +
+                            ". Run refound on a stopped node that has its data, or restore a backup");
   }
   const consensus::Configuration& members = survivor->identity.configuration;
   if (auto blocker = group::refound_blocker(survivor->identity, group::ask_old_group(*options, members));
       !blocker.empty()) {
-    return refusal(std::move(blocker));
+    return founding_refusal(std::move(blocker));
   }
   auto backup = group::decode_backup(survivor->backup);
   if (!backup) {
@@ -151,6 +152,21 @@ group::Result<std::string> refound_group(const Configuration& configuration) {
     *report += fmt::format("Warning: the log was damaged, so recent changes may be missing: {}\n", survivor->damage);
   }
   return report;
+}
+
+NodeResult<std::string> with_node_error(const group::Result<std::string>& report) {
+  if (!report) return NodeError{NodeErrc::invalid_argument, report.error().context};
+  return *report;
+}
+
+}  // namespace
+
+NodeResult<std::string> restore_backup(const Settings& settings, const std::filesystem::path& backup) {
+  return with_node_error(found_from_backup(SettingsData::of(settings).configuration, backup));
+}
+
+NodeResult<std::string> refound_group(const Settings& settings) {
+  return with_node_error(found_from_survivor(SettingsData::of(settings).configuration));
 }
 
 }  // namespace orchestrator

@@ -1,10 +1,10 @@
 // Prints findings.
-#include "doctor/finding.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
+
+#include "doctor/examination.hpp"
 
 namespace orchestrator::doctor {
 namespace {

@@ -6,7 +6,11 @@
 #include "client/fields.hpp"
 #include "doctor/examination.hpp"
 #include "doctor/server_question.hpp"
+#include "node/go_state.hpp"
+#include "node/settings_data.hpp"
 #include "node/state_directories.hpp"
+#include "orchestrator/node.hpp"
+#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator::doctor {
 namespace {
@@ -48,11 +52,18 @@ void examine_machine(const Configuration& configuration, Findings& findings) {
   examine_disks(configuration, findings);
   examine_certificates(configuration, std::chrono::system_clock::now(), findings);
   examine_backend(configuration, findings);
+  // The Go program's file is no fault when the state is kept beside it.
+  if (const std::string& named = configuration.backend.sqlite_file; sqlite_state_file(configuration) != named) {
+    if (const auto examined = state::examine_sqlite(named); !examined) {
+      std::erase_if(findings, [&](const Finding& each) { return each.message == examined.error().message(); });
+    }
+  }
 }
 
 }  // namespace
 
-Findings examine_start(const Configuration& configuration) {
+Findings examine_start(const Settings& settings) {
+  const auto& configuration = SettingsData::of(settings).configuration;
   Findings findings;
   examine_machine(configuration, findings);
   examine_raft_bind(configuration, findings);
@@ -62,10 +73,11 @@ Findings examine_start(const Configuration& configuration) {
   return findings;
 }
 
-Findings examine(const Configuration& configuration, const std::string& version) {
+Findings examine(const Settings& settings) {
+  const auto& configuration = SettingsData::of(settings).configuration;
   Findings findings;
   examine_machine(configuration, findings);
-  if (!examine_server(configuration, version, findings)) {
+  if (!examine_server(configuration, program_version(), findings)) {
     findings.push_back(not_checked("group, clock, stores and clusters", "the server cannot be asked"));
     examine_peers(configuration, findings);
     return findings;

@@ -1,4 +1,4 @@
-// Looks for what keeps a node from doing its work, before it does or while it runs.
+// The parts of an examination.
 #pragma once
 
 #include <chrono>
@@ -6,16 +6,12 @@
 #include <string>
 
 #include "configuration/configuration.hpp"
-#include "doctor/finding.hpp"
+#include "orchestrator/doctor.hpp"
 
 namespace orchestrator::doctor {
 
-// Blocks, for some seconds if peers do not answer. Changes nothing but for a file that it makes and removes in each
-// folder to see whether it can. The version is that of this program.
-[[nodiscard]] Findings examine(const Configuration& configuration, const std::string& version);
-
-// Only what would keep a server of this configuration from starting. Contacts no node, so another server may still run.
-[[nodiscard]] Findings examine_start(const Configuration& configuration);
+// The warning for a check that had to be left out.
+[[nodiscard]] Finding not_checked(std::string subject, const std::string& reason, std::string remedy = {});
 
 // Raft addresses, as the running server knows them.
 struct Membership {
@@ -23,7 +19,6 @@ struct Membership {
   std::set<std::string> foreign;  // configured, but in another group
 };
 
-// The parts.
 void examine_disks(const Configuration& configuration, Findings& findings);
 void examine_certificates(const Configuration& configuration, std::chrono::system_clock::time_point now,
                           Findings& findings);

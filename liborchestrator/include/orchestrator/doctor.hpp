@@ -1,8 +1,10 @@
-// What an examination of this node comes to.
+// Finds what keeps the node on this host from doing its work, as `orchestrator doctor` does.
 #pragma once
 
 #include <string>
 #include <vector>
+
+#include "orchestrator/settings.hpp"
 
 namespace orchestrator::doctor {
 
@@ -17,8 +19,12 @@ struct Finding {
 
 using Findings = std::vector<Finding>;
 
-// The warning for a check that had to be left out.
-[[nodiscard]] Finding not_checked(std::string subject, const std::string& reason, std::string remedy = {});
+// Examines the disks, certificates, state and peers, and asks the running node about its group, stores and clusters.
+// Blocks, for some seconds if peers do not answer. It only creates and removes a file in each folder.
+[[nodiscard]] Findings examine(const Settings& settings);
+
+// Examines only what would keep a node from starting. It contacts no node, so another one may still run.
+[[nodiscard]] Findings examine_start(const Settings& settings);
 
 // One line for each finding, its remedy below it, and a summary.
 [[nodiscard]] std::string report_of(const Findings& findings);

@@ -1,5 +1,5 @@
 // Escapes texts for troff.
-#include "shared/manual_page.hpp"
+#include "client/manual_page.hpp"
 
 #include <cctype>
 
