@@ -4,6 +4,7 @@
 # Each page is written by the test that otherwise checks it: "program:test case".
 DOCS_WRITERS=(
   'client_reference_page_test:the reference page*'
+  'client_wire_test:The reference*'
   'configuration_test:The reference page*'
   'recovery_decisions_test:The reference page*'
   'state_test:The reference page*'

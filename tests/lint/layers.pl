@@ -17,7 +17,7 @@ my %parts = (
     layers => 'include core analysis|binlog|mysql control|discovery detection|model recovery cluster safety engine'
       . ' operations operations/failover|operations/rejoin operations/rebuild policy supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',
-    layers => 'include shared client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'
+    layers => 'include shared wire client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'
       . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node doctor'},
   apps => {uses => 'libnet libconsensus libkvstore libtopology liborchestrator',
     layers => 'orchestrator-client/src/client|orchestrator/systemd orchestrator-client/src|orchestrator/server'

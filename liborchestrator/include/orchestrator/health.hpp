@@ -72,6 +72,7 @@ struct ClusterHealth {
   std::string summary{};                                      // the level and the answers in one line
   std::string protection{};                                   // "none", "active", "suspended", "lost" or "acknowledged"
   std::vector<Work> plan{};                                   // the most urgent first
+  std::string possible_loss{};                                // for people: what the death of the master could lose
 };
 
 // In the order of the enumerators.

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "api/objects.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -55,10 +55,9 @@ topology::ClusterIndex home_cluster(const Call& call, const std::vector<FormerMa
 std::string former_masters_json(const Call& call, const std::vector<FormerMaster>& former) {
   return list_json(former, [&](JsonWriter& out, const auto& each) {
     const auto& node = call.topology->node(each.node);
-    write_key(out.begin_object().key("Key"), node.key());
-    write_key(out.key("SuccessorKey"), each.successor);
-    out.key("ClusterName").text(call.topology->cluster(each.cluster).name);
-    out.key("State").text(fence_state(node)).end_object();
+    wire::write(out,
+                ClusterExplanation::OldMaster{node.key(), each.successor, call.topology->cluster(each.cluster).name,
+                                              std::string(fence_state(node))});
   });
 }
 

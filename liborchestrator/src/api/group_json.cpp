@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "api/group_findings.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -45,9 +46,9 @@ void write_report(JsonWriter& out, const GroupReport& report) {
   write_optional(out.key("FailureTolerance"), report.failure_tolerance);
   out.key("Summary").text(report.summary).key("Findings").begin_array();
   for (const auto& finding : report.findings) {
-    out.begin_object().key("Kind").text(to_string(finding.kind)).key("Severity").text(to_string(finding.severity));
-    out.key("Address").text(finding.address).key("Message").text(finding.message);
-    out.key("Remedy").text(finding.remedy).end_object();
+    wire::write(out,
+                GroupSummary::Problem{std::string(to_string(finding.severity)), std::string(to_string(finding.kind)),
+                                      finding.address, finding.message, finding.remedy});
   }
   out.end_array();
 }

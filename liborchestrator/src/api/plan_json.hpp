@@ -13,7 +13,7 @@ namespace orchestrator::api {
 [[nodiscard]] std::string outcome_json(const topology::InstanceKey& failed, const RecoveryOutcome& outcome);
 // Of a planned operation; `source` is the instance's afterwards, or default-made.
 [[nodiscard]] std::string report_json(const topology::operations::Request& request, const topology::InstanceKey& source,
-                                      const topology::operations::Report& report);
+                                      topology::operations::Report report);
 [[nodiscard]] std::string running_json(const std::vector<topology::supervisor::RunningOperation>& operations);
 // `former_masters` and `health` are JSON.
 [[nodiscard]] std::string explanation_json(const Explanation& explanation, std::string_view former_masters,

@@ -13,6 +13,5 @@ namespace orchestrator::api {
 [[nodiscard]] std::string verdict_json(const HealthVerdict& verdict);
 // A list, also of one cluster.
 [[nodiscard]] std::string readiness_json(const std::vector<HealthVerdict>& verdicts);
-[[nodiscard]] std::string what_if_json(const std::vector<topology::supervisor::WhatIf>& clusters);
 
 }  // namespace orchestrator::api

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "topology/cluster_info.hpp"
+#include "topology/instance_key.hpp"
 
 namespace orchestrator::client {
 
@@ -63,17 +63,6 @@ inline topology::InstanceKey key_from(const boost::json::value& key) {
 inline std::optional<topology::InstanceKey> key_at(const boost::json::value& from, std::string_view name) {
   if (text_at(field(from, name), "Hostname").empty()) return std::nullopt;
   return key_from(from.at(name));
-}
-
-inline topology::ClusterInfo cluster_from(const boost::json::value& from) {
-  return {.id = {},
-          .name = text_at(from, "ClusterName"),
-          .alias = text_at(from, "ClusterAlias"),
-          .domain = text_at(from, "ClusterDomain"),
-          .count_instances = number_at<std::size_t>(from, "CountInstances").value_or(0),
-          .heuristic_lag = std::chrono::seconds(number_at<std::int64_t>(from, "HeuristicLag").value_or(0)),
-          .has_automated_master_recovery = flag_at(from, "HasAutomatedMasterRecovery"),
-          .has_automated_intermediate_master_recovery = flag_at(from, "HasAutomatedIntermediateMasterRecovery")};
 }
 
 }  // namespace orchestrator::client

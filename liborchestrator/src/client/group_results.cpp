@@ -7,11 +7,7 @@ namespace orchestrator::client {
 namespace json = boost::json;
 
 void decode(const json::value& from, std::vector<GroupSummary::Problem>& problems) {
-  const auto problem_from = [](const json::value& each) {
-    return GroupSummary::Problem{text_at(each, "Severity"), text_at(each, "Kind"), text_at(each, "Address"),
-                                 text_at(each, "Message"), text_at(each, "Remedy")};
-  };
-  problems = list_at(from, "Findings", problem_from);
+  if (const auto& findings = field(from, "Findings"); !findings.is_null()) wire::read(findings, problems);
 }
 
 void decode(const json::value& from, GroupSummary& summary) {
@@ -82,10 +78,6 @@ void decode(const json::value& from, CreatedToken& token) {
 
 void decode(const json::value& from, Caller& caller) {
   caller = {text_at(from, "user"), from.at("mayChange").as_bool()};
-}
-
-void decode(const json::value& from, CopyCheck& check) {
-  check = {from.at("hasRun").as_bool(), text_at(from, "failure")};
 }
 
 void decode(const json::value& from, SettingChecksums& checksums) {

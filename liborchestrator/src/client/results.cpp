@@ -5,7 +5,6 @@
 #include <boost/json/parse.hpp>
 
 #include "client/fields.hpp"
-#include "shared/error_names.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -23,18 +22,14 @@ std::shared_ptr<const topology::operations::Report> report_of_problem(const json
   return nullptr;
 }
 
-template <class Enumeration>
-Enumeration named(std::string_view name, Enumeration otherwise, std::initializer_list<Enumeration> values) {
-  const auto found = std::ranges::find_if(values, [&](Enumeration value) { return to_string(value) == name; });
-  return found == values.end() ? otherwise : *found;
-}
-
-topology::Error cause_from(const json::value& from) {
-  const auto* const row = std::ranges::find(topology::refusals, text_at(from, "Refusal"), &topology::RefusalRow::name);
-  return {.code = error_named(text_at(from, "Code")),
-          .context = text_at(from, "Context"),
-          .number = number_at<unsigned>(from, "Number").value_or(0),
-          .refusal = row == topology::refusals.end() ? std::string_view() : row->name};
+// Adds what the enclosing object says, and drops a cause that a reader could not follow.
+void complete(ClusterHealth& health, const json::value& around) {
+  decode(around.at("Cluster"), health.cluster);
+  health.master = key_at(around, "MasterKey");
+  health.successor = key_at(around, "SuccessorKey");
+  for (auto& each : health.problems) {
+    if (each.cause && (*each.cause >= health.problems.size() || health.problems[*each.cause].cause)) each.cause.reset();
+  }
 }
 
 // The title of a problem repeats the report's errors and lines after the message.
@@ -116,10 +111,6 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
                       report_of_problem(body)};
 }
 
-void decode(const json::value& from, topology::ClusterInfo& cluster) {
-  cluster = cluster_from(from);
-}
-
 void decode(const json::value& from, InstanceSummary& instance) {
   instance = {
       .key = key_from(from.at("Key")),
@@ -142,40 +133,25 @@ void decode(const json::value& from, InstanceSummary& instance) {
   }
 }
 
-void decode(const json::value& from, AnnotationSummary& annotation) {
-  annotation = {key_from(from.at("key")), texts_at(from, "tags"), texts_at(from, "pools"),
-                text_at(from, "maintenance")};
-}
-
 void decode(const json::value& from, FindingSummary& finding) {
   finding = {.key = key_from(from.at("AnalyzedInstanceKey")),
-             .cluster = cluster_from(from.at("ClusterDetails")),
              .code = text_at(from, "Analysis"),
              .structure_warnings = texts_at(from, "StructureAnalysis"),
              .evidence = texts_at(from, "Evidence"),
              .is_actionable = flag_at(from, "IsActionableRecovery"),
              .is_downtimed = flag_at(from, "IsDowntimed"),
              .description = text_at(from, "Description")};
+  decode(from.at("ClusterDetails"), finding.cluster);
 }
 
 void decode(const json::value& from, ReadinessSummary& readiness) {
-  readiness = {.cluster = cluster_from(from.at("Cluster")),
-               .is_ready = flag_at(from, "IsReady"),
-               .master = key_at(from, "MasterKey"),
-               .successor = key_at(from, "SuccessorKey")};
-  decode(field(from, "Points"), readiness.points);
-  if (field(from, "Health").is_object()) decode(from, readiness.health.emplace());
+  wire::read(from, readiness);
+  if (readiness.health) complete(*readiness.health, from);
 }
 
-void decode(const json::value& from, topology::supervisor::WhatIf& prediction) {
-  prediction = {.cluster = cluster_from(from.at("Cluster")),
-                .dead = list_at(from, "Dead", key_from),
-                .master = key_at(from, "MasterKey").value_or(InstanceKey()),
-                .successor = key_at(from, "SuccessorKey"),
-                .verdict = topology::recovery::parse_certificate_verdict(text_at(from, "Verdict")),
-                .lost_replicas = list_at(from, "LostReplicas", key_from),
-                .obstacles = texts_at(from, "Obstacles"),
-                .warnings = texts_at(from, "Warnings")};
+void decode(const json::value& from, ClusterHealth& health) {
+  wire::read(from.at("Health"), health);
+  complete(health, from);
 }
 
 void decode(const json::value& from, RecoverySummary& recovery) {
@@ -206,10 +182,6 @@ void decode(const json::value& from, RecoverySummary& recovery) {
   recovery.requested_by = text_at(analysis, "RequestedBy");
 }
 
-void decode(const json::value& from, CandidateSummary& candidate) {
-  candidate = {key_from(from.at("Key")), text_at(from, "Verdict"), text_at(from, "Reason")};
-}
-
 void decode(const json::value& from, RecoveryDetails::Step& step) {
   step = {time_at(from, "at").value(), text_at(from, "name"), text_at(from, "phase"), text_at(from, "message")};
   const auto time = text_at(from, "at");  // 2026-12-18T19:05:12.345678Z
@@ -226,23 +198,15 @@ void decode(const json::value& from, RecoveryDetails& recovery) {
   recovery.lost_replicas = list_at(from, "LostReplicas", key_from);
 }
 
-void decode(const json::value& from, ClusterExplanation::Blocker& blocker) {
-  blocker = {text_at(from, "Kind"), text_at(from, "Reason"), text_at(from, "Remedy")};
-}
-
 void decode(const json::value& from, ClusterExplanation& explanation) {
-  const auto old_master_from = [](const json::value& each) {
-    return ClusterExplanation::OldMaster{key_from(each.at("Key")), key_from(each.at("SuccessorKey")),
-                                         text_at(each, "ClusterName"), text_at(each, "State")};
-  };
   const auto& plan = from.at("Plan");
-  explanation = {.cluster = cluster_from(from.at("Cluster")),
-                 .failed = key_at(from, "Key"),
+  explanation = {.failed = key_at(from, "Key"),
                  .is_hypothetical = flag_at(from, "IsHypothetical"),
                  .successor = key_at(plan, "SuccessorKey"),
                  .message = text_at(plan, "Message"),
-                 .old_masters = list_at(from, "FormerMasters", old_master_from),
                  .member_problems = texts_at(from, "Problems")};
+  decode(from.at("Cluster"), explanation.cluster);
+  decode(field(from, "FormerMasters"), explanation.old_masters);
   if (field(from, "Health").is_object()) decode(from, explanation.health.emplace());
   decode(field(plan, "Blockers"), explanation.blockers);
   decode(field(from, "Analysis"), explanation.findings);
@@ -250,8 +214,7 @@ void decode(const json::value& from, ClusterExplanation& explanation) {
 }
 
 void decode(const json::value& from, DrainReport& report) {
-  const auto& details = from.at("report");
-  report = {list_at(details, "Servers", key_from), texts_at(details, "Steps"), texts_at(details, "Warnings")};
+  wire::read(from.at("report"), report);
 }
 
 void decode(const json::value& from, RecoverResult& result) {
@@ -267,19 +230,6 @@ void decode(const json::value& from, RecoverResult& result) {
   }
 }
 
-void decode(const json::value& from, topology::operations::Statement& statement) {
-  statement = {key_from(from.at("Key")), text_at(from, "Statement")};
-}
-
-void decode(const json::value& from, topology::recovery::StepReport& step) {
-  step = {.step = topology::recovery::parse_step(text_at(from, "Name")).value_or(topology::recovery::Step::apply),
-          .instance = key_at(from, "Key").value_or(InstanceKey()),
-          .begun_after = std::chrono::microseconds(number_at<std::int64_t>(from, "OffsetMicroseconds").value_or(0)),
-          .lasted = std::chrono::microseconds(number_at<std::int64_t>(from, "DurationMicroseconds").value_or(0)),
-          .message = text_at(from, "Message"),
-          .failed = flag_at(from, "Failed")};
-}
-
 void decode(const json::value& from, topology::supervisor::RunningOperation& operation) {
   operation.request = {text_at(from, "Operation"), key_at(from, "Key").value_or(InstanceKey())};
   operation.request.tag = text_at(from, "Tag");
@@ -287,39 +237,8 @@ void decode(const json::value& from, topology::supervisor::RunningOperation& ope
 }
 
 void decode(const json::value& from, topology::operations::Report& report) {
-  using topology::operations::End;
-  using topology::operations::RebuildMethod;
-  using topology::operations::RefusalKind;
-  const auto& details = from.at("report");
-  report.end = named(text_at(details, "End"), End::partial, {End::done, End::refused, End::undone, End::unfinished});
-  report.instance = key_at(details, "Key");
-  report.source = key_at(details, "MasterKey");
-  report.successor = key_at(details, "SuccessorKey");
-  if (const auto coordinates = topology::parse_binlog_coordinates(text_at(details, "Coordinates"))) {
-    report.coordinates = *coordinates;
-  }
-  report.replicas = list_at(details, "Replicas", [](const json::value& replica) {
-    return topology::operations::ReplicaResult{key_from(replica.at("Key")), key_from(replica.at("MasterKey")),
-                                               text_at(replica, "Method"), text_at(replica, "Error"),
-                                               flag_at(replica, "IsConnected")};
-  });
-  report.lines = texts_at(details, "Lines");
-  report.warnings = texts_at(details, "Warnings");
-  report.errors = texts_at(details, "Errors");
+  wire::read(from.at("report"), report);
   report.message = text_at(from, "message") + without_details(text_at(from, "title"), report);
-  decode(field(details, "Statements"), report.statements);
-  decode(field(details, "Steps"), report.steps);
-  report.tree = text_at(details, "Tree");
-  report.is_promoted = flag_at(details, "IsPromoted");
-  report.refusal_kind =
-      named(text_at(details, "RefusalKind"), RefusalKind::none,
-            {RefusalKind::argument, RefusalKind::busy, RefusalKind::unsafe, RefusalKind::unreachable});
-  report.error = cause_from(field(details, "Cause"));
-  report.extra_transactions = number_at(details, "ExtraTransactions").value_or(0);
-  report.saved_to = text_at(details, "SavedTo");
-  report.method =
-      named(text_at(details, "RebuildMethod"), RebuildMethod::any, {RebuildMethod::rewind, RebuildMethod::copy});
-  report.loses_data = flag_at(details, "LosesData");
 }
 
 }  // namespace orchestrator::client

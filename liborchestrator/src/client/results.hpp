@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 
 #include "client/exchange.hpp"
+#include "wire/read.hpp"
 
 namespace orchestrator::client {
 
@@ -16,38 +17,37 @@ ControlResult<boost::json::value> body_or_error(const ControlRequest& request, c
 [[nodiscard]] ControlError error_of(const ControlRequest& request, const HttpFailure& failure);
 
 // These throw if the JSON has another shape.
-void decode(const boost::json::value& from, InstanceSummary& instance);
-void decode(const boost::json::value& from, topology::ClusterInfo& cluster);
-void decode(const boost::json::value& from, ClusterHealth& health);
-void decode(const boost::json::value& from, ClusterExplanation::Blocker& blocker);
-void decode(const boost::json::value& from, AnnotationSummary& annotation);
-void decode(const boost::json::value& from, FindingSummary& finding);
-void decode(const boost::json::value& from, ReadinessSummary& readiness);
-void decode(const boost::json::value& from, ReadinessSummary::Point& point);
-void decode(const boost::json::value& from, topology::supervisor::WhatIf& prediction);
-void decode(const boost::json::value& from, RecoverySummary& recovery);
-void decode(const boost::json::value& from, RecoverResult& result);
-void decode(const boost::json::value& from, DrainReport& report);
-void decode(const boost::json::value& from, topology::operations::Report& report);
-void decode(const boost::json::value& from, topology::operations::Statement& statement);
-void decode(const boost::json::value& from, topology::recovery::StepReport& step);
-void decode(const boost::json::value& from, topology::supervisor::RunningOperation& operation);
-void decode(const boost::json::value& from, CandidateSummary& candidate);
-void decode(const boost::json::value& from, RecoveryDetails::Step& step);
-void decode(const boost::json::value& from, RecoveryDetails& recovery);
+template <wire::Described T>
+void decode(const boost::json::value& from, T& result) {
+  wire::read(from, result);
+}
+
+// These are a part of an answer, or need more than one part.
 void decode(const boost::json::value& from, ClusterExplanation& explanation);
-void decode(const boost::json::value& from, GroupSummary& summary);
-void decode(const boost::json::value& from, std::vector<GroupSummary::Problem>& problems);
-void decode(const boost::json::value& from, StoreSummary& store);
-void decode(const boost::json::value& from, ProxySummary& proxy);
-void decode(const boost::json::value& from, AuditSummary& entry);
-void decode(const boost::json::value& from, TokenSummary& token);
+void decode(const boost::json::value& from, ClusterHealth& health);
 void decode(const boost::json::value& from, CreatedToken& token);
-void decode(const boost::json::value& from, Caller& caller);
-void decode(const boost::json::value& from, CopyCheck& check);
+void decode(const boost::json::value& from, DrainReport& report);
+void decode(const boost::json::value& from, ReadinessSummary& readiness);
+void decode(const boost::json::value& from, RecoverResult& result);
 void decode(const boost::json::value& from, SettingChecksums& checksums);
-void decode(const boost::json::value& from, Changes& changes);
 void decode(const boost::json::value& from, std::string& bytes);
+void decode(const boost::json::value& from, std::vector<GroupSummary::Problem>& problems);
+void decode(const boost::json::value& from, topology::operations::Report& report);
+void decode(const boost::json::value& from, topology::supervisor::RunningOperation& operation);
+
+// These summarize larger objects, most of which the Go program has defined.
+void decode(const boost::json::value& from, AuditSummary& entry);
+void decode(const boost::json::value& from, Caller& caller);
+void decode(const boost::json::value& from, Changes& changes);
+void decode(const boost::json::value& from, FindingSummary& finding);
+void decode(const boost::json::value& from, GroupSummary& summary);
+void decode(const boost::json::value& from, InstanceSummary& instance);
+void decode(const boost::json::value& from, ProxySummary& proxy);
+void decode(const boost::json::value& from, RecoveryDetails& recovery);
+void decode(const boost::json::value& from, RecoveryDetails::Step& step);
+void decode(const boost::json::value& from, RecoverySummary& recovery);
+void decode(const boost::json::value& from, StoreSummary& store);
+void decode(const boost::json::value& from, TokenSummary& token);
 
 template <class T>
 void decode(const boost::json::value& from, std::vector<T>& list) {

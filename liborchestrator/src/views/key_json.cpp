@@ -1,16 +1,16 @@
 // The legacy JSON forms of keys, coordinates and clusters.
 #include "views/key_json.hpp"
 
+#include "wire/write.hpp"
+
 namespace orchestrator::api {
 
 std::string key_json(const topology::InstanceKey& key) {
-  JsonWriter out;
-  write_key(out, key);
-  return out.take();
+  return wire::json_of(key);
 }
 
 void write_key(JsonWriter& out, const topology::InstanceKey& key) {
-  out.begin_object().key("Hostname").text(key.hostname).key("Port").number(key.port).end_object();
+  wire::write(out, key);
 }
 
 void write_optional_key(JsonWriter& out, const topology::InstanceKey& key) {
@@ -22,11 +22,7 @@ void write_optional_key(JsonWriter& out, const topology::InstanceKey& key) {
 }
 
 void write_keys(JsonWriter& out, const std::vector<topology::InstanceKey>& keys) {
-  out.begin_array();
-  for (const auto& key : keys) {
-    write_key(out, key);
-  }
-  out.end_array();
+  wire::write(out, keys);
 }
 
 void write_coordinates(JsonWriter& out, const topology::BinlogCoordinates& coordinates) {
@@ -35,12 +31,7 @@ void write_coordinates(JsonWriter& out, const topology::BinlogCoordinates& coord
 }
 
 void write_cluster_info(JsonWriter& out, const topology::ClusterInfo& info) {
-  out.begin_object().key("ClusterName").text(info.name).key("ClusterAlias").text(info.alias);
-  out.key("ClusterDomain").text(info.domain).key("CountInstances").number(info.count_instances);
-  out.key("HeuristicLag").number(info.heuristic_lag.count());
-  out.key("HasAutomatedMasterRecovery").boolean(info.has_automated_master_recovery);
-  out.key("HasAutomatedIntermediateMasterRecovery").boolean(info.has_automated_intermediate_master_recovery);
-  out.end_object();
+  wire::write(out, info);
 }
 
 }  // namespace orchestrator::api

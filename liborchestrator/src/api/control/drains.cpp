@@ -15,7 +15,7 @@
 #include "shared/simple_duration.hpp"
 #include "state/retired_servers.hpp"
 #include "topology/text.hpp"
-#include "views/key_json.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::api::control {
 
@@ -200,8 +200,6 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
                                                   failure.empty() ? "" : ". ", failure)));
     co_await record_audit(services, std::move(line));
   }
-  JsonWriter out;
-  write_keys(out.begin_object().key("Servers"), report.servers);
   auto reply = Reply::done(options.dry_run ? "Dry run, nothing was changed"
                            : drains        ? "The servers can be stopped"
                            : retires       ? "The servers are retired"
@@ -210,8 +208,7 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
     reply = Reply::failure(has_acted ? ControlErrc::failed : ControlErrc::refused, failure);
     reply.refusal = result->error.refusal;
   }
-  reply.details = reply.report =
-      out.key("Steps").texts(report.steps).key("Warnings").texts(report.warnings).end_object().take();
+  reply.details = reply.report = wire::json_of(report);
   co_return reply;
 }
 

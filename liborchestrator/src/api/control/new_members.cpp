@@ -4,6 +4,7 @@
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
 #include "api/token_scope.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::api::control {
 
@@ -74,9 +75,7 @@ asio::awaitable<Reply> check_copy(const ApiServices& services, RequestContext co
     const auto donor = named_key(*named, services.fleet, *call.topology).value_or(*named);
     check = co_await services.check_copy(donor, *server);
   }
-  JsonWriter out;
-  out.begin_object().key("hasRun").boolean(check.has_run).key("failure").text(check.failure);
-  co_return Reply::data(out.end_object().take());
+  co_return Reply::data(wire::json_of(check));
 }
 
 }  // namespace orchestrator::api::control

@@ -10,6 +10,7 @@
 #include "api/plan_json.hpp"
 #include "api/readiness_json.hpp"
 #include "api/request_values.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::api::control {
 
@@ -94,7 +95,7 @@ asio::awaitable<Reply> what_if(const ApiServices& services, RequestContext conte
   const auto safe = std::ranges::count_if(*clusters, &topology::supervisor::WhatIf::survives);
   co_return Reply::done(
       std::to_string(safe) + " of " + std::to_string(clusters->size()) + " affected clusters would keep a master",
-      what_if_json(*clusters));
+      wire::json_of(*clusters));
 }
 
 asio::awaitable<Reply> explain(const ApiServices& services, RequestContext context) {

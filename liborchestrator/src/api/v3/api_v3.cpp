@@ -20,6 +20,7 @@
 #include "http/problem.hpp"
 #include "topology/text.hpp"
 #include "web/embedded_assets.hpp"
+#include "wire/write.hpp"
 
 namespace orchestrator::web {
 namespace {
@@ -200,10 +201,8 @@ http::Response annotations(const api::Call& call, const http::RequestContext&) {
     if (tags.empty() && maintenance == nullptr && !pools.contains(key)) {
       continue;
     }
-    out.begin_object().key("key").raw(api::key_json(key));
-    out.key("tags").texts(tags).key("pools").texts(pools[key]);
-    out.key("maintenance").text(maintenance == nullptr ? "" : maintenance->reason + " (" + maintenance->owner + ")");
-    out.end_object();
+    const auto lock = maintenance == nullptr ? "" : maintenance->reason + " (" + maintenance->owner + ")";
+    wire::write(out, AnnotationSummary{key, tags, pools[key], lock});
   }
   return json_response(out.end_array().take());
 }
