@@ -262,6 +262,7 @@ Result<void> read_access(Texts& texts, Options& options) {
   options.administrator = *login;
   options.configuration = texts.configuration;
   options.installed_configuration = default_configuration_file();
+  options.names_flags = true;
   options.group = ClientOptions::from_environment();
   return {};
 }

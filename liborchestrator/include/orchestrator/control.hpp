@@ -183,6 +183,13 @@ class Control {
   // Errors: not_found.
   Pending<void> revoke_token(std::string_view name);
 
+  // Makes a running server a replica of the cluster's master, with the master's accounts and settings, as
+  // `orchestrator add-replica` does. The callback is that of run(). Needs the role admin. The password travels to the
+  // leader, so use https. After an error the call can be repeated, and continues where it has stopped.
+  // Errors: not_found, also from a leader of release 0.6; refused, failed.
+  Pending<ReplicaPlan> add_replica(std::string_view cluster, Key server, const ReplicaOptions& options,
+                                   OnStep on_step = {});
+
   // Returns when this server has been probed; the rest of its cluster follows. Errors: failed.
   Pending<void> discover(Key instance);
   // Discovers a server that has no source, and lists it as a joining member until it replicates. No server is changed:

@@ -189,6 +189,34 @@ struct ClusterExplanation {
   std::optional<ClusterHealth> health{};  // without master and successor
 };
 
+// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
+struct ReplicaOptions {
+  ReplicaOptions() = default;
+
+  // An administrator of all the cluster's servers and of the new one. The leader logs in with it, and stores nothing.
+  std::string user = "root";
+  std::string password;
+  std::string position;              // the GTIDs of a restored backup; MySQL 8.0.17 and later usually know them
+  bool accepts_differences = false;  // the restored backup may lack tables or accounts of the master
+  bool dry_run = false;
+};
+
+// What Control::add_replica() has done or, in a dry run, would do.
+struct ReplicaPlan {
+  // An empty server gets a copy, and is restarted. A restored backup is attached. A member needs neither.
+  enum class Method { none, copy, attach };
+  BOOST_DESCRIBE_NESTED_ENUM(Method, none, copy, attach)
+
+  topology::InstanceKey server{};
+  topology::InstanceKey master{};
+  Method method = Method::none;
+  std::string description{};                // for people
+  std::vector<std::string> steps{};         // that prepare the server, without passwords
+  std::vector<std::string> option_lines{};  // "name=value", for the caller to add to the server's option file
+
+  friend constexpr std::string_view to_string(Method value) { return topology::enum_name(value); }
+};
+
 using topology::supervisor::DrainOptions;
 using topology::supervisor::DrainReport;
 

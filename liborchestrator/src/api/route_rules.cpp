@@ -67,6 +67,9 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"make-master", RuleKind::recovery, "recover"},
     {"node-reload", RuleKind::administration, not_audited, ""},
     {"pause", RuleKind::usual, "pause", "reason duration owner"},
+    // The server learns the passwords of the nodes' accounts.
+    {"prepare-replica", RuleKind::administration, "prepare-replica",
+     "stage server user password position acceptDifferences"},
     {"protect", RuleKind::usual, "protect", "durability rebuild writeAloneAfter owner"},
     {"raft-add-peer", RuleKind::administration, not_audited},
     {"raft-backup", RuleKind::administration, "raft-backup", ""},

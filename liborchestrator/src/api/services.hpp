@@ -19,6 +19,7 @@
 #include "http/authentication.hpp"
 #include "http/router.hpp"
 #include "orchestrator/group_types.hpp"
+#include "setup/replica_preparation.hpp"
 #include "state/operator_store.hpp"
 #include "topology/problems.hpp"
 #include "topology/topology.hpp"
@@ -168,6 +169,8 @@ struct ApiServices {
   // Runs RebuildCheckProcesses on this node. May be empty.
   std::function<boost::asio::awaitable<CopyCheck>(topology::InstanceKey donor, topology::InstanceKey server)>
       check_copy{};
+  // Runs setup::prepare_replica() on a thread. May be empty.
+  std::function<boost::asio::awaitable<ControlResult<ReplicaPlan>>(setup::ReplicaPreparation)> prepare_replica{};
   Recoveries& recoveries;
   FailoverReadiness& readiness;
   Operations& operations;

@@ -217,6 +217,10 @@ void decode(const json::value& from, DrainReport& report) {
   wire::read(from.at("report"), report);
 }
 
+void decode(const json::value& from, ReplicaPlan& plan) {
+  wire::read(from.at("report"), plan);
+}
+
 void decode(const json::value& from, RecoverResult& result) {
   const json::value report = field(from, "report");
   result = {.message = text_at(from, "message"),

@@ -29,6 +29,7 @@ void decode(const boost::json::value& from, CreatedToken& token);
 void decode(const boost::json::value& from, DrainReport& report);
 void decode(const boost::json::value& from, ReadinessSummary& readiness);
 void decode(const boost::json::value& from, RecoverResult& result);
+void decode(const boost::json::value& from, ReplicaPlan& plan);
 void decode(const boost::json::value& from, SettingChecksums& checksums);
 void decode(const boost::json::value& from, std::string& bytes);
 void decode(const boost::json::value& from, std::vector<GroupSummary::Problem>& problems);

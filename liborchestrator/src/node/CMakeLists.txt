@@ -45,7 +45,7 @@ orchestrator_configure_part(orchestrator_node)
 set_source_files_properties(program_version.cpp PROPERTIES COMPILE_DEFINITIONS ORCHESTRATOR_VERSION="${PROJECT_VERSION}")
 target_link_libraries(orchestrator_node
   PUBLIC orchestrator_api orchestrator_leader
-  PRIVATE orchestrator_web Boost::json SQLiteCpp fmt::fmt)
+  PRIVATE orchestrator_provisioning orchestrator_web Boost::json SQLiteCpp fmt::fmt)
 
 # Node and Settings. Whoever links only this target cannot include a private header.
 add_library(orchestrator_embedded STATIC disaster_recovery.cpp local_node.cpp node.cpp node_run.cpp own_request.cpp

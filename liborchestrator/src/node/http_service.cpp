@@ -1,6 +1,8 @@
 // Makes the routes' services, listens, and stops without losing a request.
 #include "node/http_service.hpp"
 
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <ctime>
 #include <utility>
@@ -81,6 +83,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   services.reload_nodes = [this](const http::Request& request) { return agreement_.reload_nodes(request); };
   services.compare_nodes = [this] { return agreement_.compare(); };
   services.check_copy = std::bind_front(&HttpService::check_copy, this);
+  services.prepare_replica = std::bind_front(&HttpService::prepare_replica, this);
   services.trouble = [this] { return parts_.health.trouble(); };
   return std::make_shared<const api::ApiServices>(std::move(services));
 }
@@ -101,6 +104,17 @@ asio::awaitable<CopyCheck> HttpService::check_copy(topology::InstanceKey donor, 
                     .requested_command = "rebuild"};
   const auto report = co_await copy_checks_.run(std::move(list), std::move(values));
   co_return CopyCheck{true, report.first_failure()};
+}
+
+asio::awaitable<ControlResult<ReplicaPlan>> HttpService::prepare_replica(setup::ReplicaPreparation preparation) {
+  // It takes copies, because a reload may replace the configuration meanwhile.
+  const auto blocking_part = [](Configuration configuration,
+                                setup::ReplicaPreparation wanted) -> asio::awaitable<ControlResult<ReplicaPlan>> {
+    co_return setup::prepare_replica(configuration, wanted);
+  };
+  if (!preparations_) preparations_.emplace(1);
+  return asio::co_spawn(*preparations_, blocking_part(parts_.configuration, std::move(preparation)),
+                        asio::use_awaitable);
 }
 
 http::Result<std::optional<http::Forwarding>> HttpService::make_forwarding() {

@@ -3,6 +3,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -91,6 +92,7 @@ class HttpService {
   void add_monitoring(http::Router& router);
   void listen_locally(const std::filesystem::path& socket);
   boost::asio::awaitable<CopyCheck> check_copy(topology::InstanceKey donor, topology::InstanceKey server);
+  boost::asio::awaitable<ControlResult<ReplicaPlan>> prepare_replica(setup::ReplicaPreparation preparation);
   boost::asio::awaitable<void> count_queue();
   boost::asio::awaitable<void> sample_load();
 
@@ -116,6 +118,7 @@ class HttpService {
   RecoveryWatch recovery_watch_;
   ProblemWatch problem_watch_;
   HookRunner copy_checks_{executor_};
+  std::optional<boost::asio::thread_pool> preparations_;  // of replicas; started by the first one
   NodeMetrics node_;
   GraphiteSender graphite_;
   std::shared_ptr<const api::ApiServices> services_;

@@ -7,6 +7,7 @@
 #include "setup/contents.hpp"
 #include "setup/copies.hpp"
 #include "setup/new_server.hpp"
+#include "setup/replica_preparation.hpp"
 #include "setup/work.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
@@ -43,12 +44,47 @@ Result<void> run_with_progress(Control& node, const topology::operations::Reques
                               : Result<void>();
 }
 
+Configuration as_administrator(const Configuration& configuration, const ReplicaPreparation& preparation) {
+  auto access = settings_for(preparation.master, configuration);
+  access.topology.servers.clear();
+  access.ports = {};
+  access.topology.user = preparation.administrator.user;
+  access.topology.password = Secret(preparation.administrator.password);
+  return access;
+}
+
 class AddReplica final : public Plan::Work {
  public:
   AddReplica(Options given, NewReplica wanted) : Work(std::move(given), "add-replica"), wanted_(std::move(wanted)) {}
+  // On the leader, whose caller asks for the copy or the attachment.
+  AddReplica(const Configuration& configuration, const ReplicaPreparation& preparation)
+      : Work(as_administrator(configuration, preparation), "add_replica()"),
+        wanted_(preparation.replica),
+        installation_{.file = "the node's configuration", .configuration = configuration},
+        master_(preparation.master) {}
+
+  ControlResult<ReplicaPlan> run_stage(ReplicaPreparation::Stage stage) {
+    using Stage = ReplicaPreparation::Stage;
+    print = [](const std::string&) {};
+    const auto planned = stage == Stage::finish ? Result<Plan>(Plan()) : plan();
+    auto done = !planned ? Result<void>(planned.error()) : stage == Stage::finish ? scan_cluster() : Result<void>();
+    if (!done) {
+      return ControlError{ControlErrc::refused, for_caller(done.error(), options).context};
+    }
+    done = stage == Stage::finish ? finish() : stage == Stage::prepare ? carry_out(steps) : done;
+    if (!done) {
+      return ControlError{ControlErrc::failed, for_caller(done.error(), options).context};
+    }
+    ReplicaPlan result{key(), master_, method_, planned->description, planned->steps};
+    for (const auto& [server, lines] : planned->option_lines) {
+      for (const auto& line : lines) result.option_lines.push_back(line.name + "=" + line.value);
+    }
+    return result;
+  }
 
   Result<Plan> plan() {
-    auto done = find_cluster();
+    auto done = installation_.configuration ? Result<void>() : find_node();
+    done = done ? scan_cluster() : done;
     done = done ? read_server() : done;
     const auto filling = !done         ? done.error()
                          : is_member() ? Result<Filling>(Filling::own_position)
@@ -111,7 +147,7 @@ class AddReplica final : public Plan::Work {
                                                                          : wanted_.position));
   }
 
-  Result<void> find_cluster() {
+  Result<void> find_node() {
     auto found = find_installation(options, wanted_.cluster);
     if (auto allowed = found ? check_may_change(*found) : found.error(); !allowed) {
       return allowed;
@@ -129,6 +165,10 @@ class AddReplica final : public Plan::Work {
       return health ? failure("{} has no master; see orchestrator-client status", wanted_.cluster) : outcome_of(health);
     }
     master_ = *health->front().master;
+    return {};
+  }
+
+  Result<void> scan_cluster() {
     auto done = cluster.scan(master_);
     if (done && !cluster.names_of(cluster.master().key).contains(master_)) {
       return failure("{} is no longer the master; try again", master_.to_string());
@@ -204,6 +244,10 @@ class AddReplica final : public Plan::Work {
       steps.push_back(
           {fmt::format("{}: set its position to {}", name(), wanted_.position), [this] { return set_position(); }});
     }
+    method_ = filling == Filling::copy ? ReplicaPlan::Method::copy : ReplicaPlan::Method::attach;
+    if (!installation_.node) {
+      return {};
+    }
     steps.push_back({"orchestrator: discover " + name(), [this] { return begin_joining(); }});
     namespace operations = topology::operations;
     auto request = filling == Filling::copy ? operations::rebuild(key(), operations::RebuildMethod::copy)
@@ -232,6 +276,7 @@ class AddReplica final : public Plan::Work {
   Installation installation_;
   InstanceKey master_;  // by the leader's name for it
   NewServer server_;
+  ReplicaPlan::Method method_ = ReplicaPlan::Method::none;
   bool needs_lines_ = false;
 };
 
@@ -239,14 +284,19 @@ class AddReplica final : public Plan::Work {
 
 Result<Plan> plan_replica(Options options, NewReplica replica) {
   if (!replica.server.is_valid() || replica.cluster.empty()) {
-    return failure("add-replica needs the new server and its cluster: orchestrator add-replica HOST[:PORT] CLUSTER");
+    return failure("a new replica needs a server and a cluster");
   }
   const auto work = std::make_shared<AddReplica>(std::move(options), std::move(replica));
   auto planned = work->plan();
-  if (planned) {
-    planned->work = work;
+  if (!planned) {
+    return for_caller(planned.error(), work->options);
   }
+  planned->work = work;
   return planned;
+}
+
+ControlResult<ReplicaPlan> prepare_replica(const Configuration& configuration, const ReplicaPreparation& preparation) {
+  return AddReplica(configuration, preparation).run_stage(preparation.stage);
 }
 
 }  // namespace orchestrator::setup

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "setup/installation.hpp"
+#include "setup/work.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
@@ -99,7 +100,7 @@ Result<LeavingPlan> plan_leaving(const Options& options) {
   const auto scanned = cluster.scan(options.seed);
   const auto found = scanned ? find_installation(options) : scanned.error();
   if (!found) {
-    return found.error();
+    return for_caller(found.error(), options);
   }
   const auto& master = cluster.master();
   if (master.read_only) {

@@ -295,9 +295,10 @@ class ProtectCluster final : public Plan::Work {
 Result<Plan> plan(Options options) {
   const auto work = std::make_shared<ProtectCluster>(std::move(options));
   auto planned = work->plan();
-  if (planned) {
-    planned->work = work;
+  if (!planned) {
+    return for_caller(planned.error(), work->options);
   }
+  planned->work = work;
   return planned;
 }
 

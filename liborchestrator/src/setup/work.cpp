@@ -1,11 +1,40 @@
 // Runs the steps of a plan in order, and stops at the first error.
 #include "setup/work.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
+
+topology::Error for_caller(topology::Error error, const Options& options) {
+  using Member = std::pair<const char*, const char*>;
+  constexpr auto members = std::to_array<Member>({{"accept-differences", "accepts_differences"},
+                                                  {"account", "account"},
+                                                  {"account-host", "account_host"},
+                                                  {"alias", "alias"},
+                                                  {"config", "configuration"},
+                                                  {"ignore", "ignored"},
+                                                  {"nodes", "nodes"},
+                                                  {"observe", "observation"},
+                                                  {"output", "output"},
+                                                  {"position", "position"},
+                                                  {"rebuild", "rebuild"},
+                                                  {"replication-host", "replication_host"},
+                                                  {"semi-sync", "semi_sync"},
+                                                  {"user", "user"},
+                                                  {"write-alone-after", "write_alone_after"}});
+  if (options.names_flags) {
+    return error;
+  }
+  for (const auto& [flag, member] : members) {
+    re2::RE2::GlobalReplace(&error.context, fmt::format(R"(\B--{}($|[^\w-]))", flag),
+                            fmt::format(R"(the option {}\1)", member));
+  }
+  return error;
+}
 
 std::vector<std::string> Plan::Work::shown_steps() const {
   std::vector<std::string> lines;
@@ -30,8 +59,9 @@ Result<void> apply(const Plan& plan, const Print& print) {
     return failure("this plan has been applied, or does not come from plan()");
   }
   plan.work->print = print ? print : [](const std::string&) {};
-  const auto done = plan.work->carry_out(plan.work->steps);
-  return done ? plan.work->finish() : done;
+  auto done = plan.work->carry_out(plan.work->steps);
+  done = done ? plan.work->finish() : done;
+  return done ? done : for_caller(done.error(), plan.work->options);
 }
 
 }  // namespace orchestrator::setup

@@ -5,10 +5,15 @@
 
 namespace orchestrator::setup {
 
+// The messages are written for the command line. Unless Options::names_flags is set, each flag becomes its member.
+[[nodiscard]] topology::Error for_caller(topology::Error error, const Options& options);
+
 // Its steps refer to it, so it is never copied.
 struct Plan::Work {
   Work(Options given, std::string name)
       : options(std::move(given)), command(std::move(name)), cluster(options, options.administrator) {}
+  // Reaches the servers as a node with this configuration does.
+  Work(const Configuration& access, std::string name) : command(std::move(name)), cluster(access, {}) {}
   Work(const Work&) = delete;
   Work& operator=(const Work&) = delete;
   virtual ~Work() = default;

@@ -54,6 +54,7 @@ BOOST_DESCRIBE_STRUCT(GroupSummary::Problem, (), (kind, severity, address, probl
 BOOST_DESCRIBE_STRUCT(ReadinessSummary, (), (cluster, health, is_ready, master, successor, points))
 BOOST_DESCRIBE_STRUCT(ReadinessSummary::Point, (),
                       (severity, kind, instance, problem, remedy, is_intended, action, hold))
+BOOST_DESCRIBE_STRUCT(ReplicaPlan, (), (server, master, method, description, steps, option_lines))
 }  // namespace orchestrator
 
 namespace orchestrator::wire {

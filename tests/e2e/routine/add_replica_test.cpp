@@ -2,6 +2,7 @@
 #include <future>
 
 #include "fencing/local_copy.hpp"
+#include "orchestrator/setup.hpp"
 #include "routine/newcomer.hpp"
 
 namespace {
@@ -37,6 +38,19 @@ struct GrowingCluster : e2e::Newcomer {
     return ran.output + ran.errors;
   }
 
+  // The same through a Client, without the node's configuration.
+  [[nodiscard]] orchestrator::ControlResult<orchestrator::ReplicaPlan> call(
+      const orchestrator::ReplicaOptions& options) {
+    const auto client =
+        orchestrator::Client::create({.urls = "http://127.0.0.1:" + std::to_string(port.port())}).value();
+    const auto server = topology::parse_instance_key(spare.endpoint(), 0).value();
+    const auto keep_step = [this](const topology::recovery::StepReport& step) { steps += step.message + "\n"; };
+    auto running = std::async(std::launch::async,
+                              [&] { return blocking(client->add_replica("shop", server, options, keep_step)); });
+    while (running.wait_for(100ms) != std::future_status::ready) e2e::start_unless_held(spare);
+    return running.get();
+  }
+
   [[nodiscard]] bool is_untouched() const {
     return spare.query("SELECT 1 FROM mysql.user WHERE User = 'guard'").empty() &&
            sandbox::replication_status(spare).empty();
@@ -53,6 +67,7 @@ struct GrowingCluster : e2e::Newcomer {
   }
 
   bool is_mysql;
+  std::string steps;
   sandbox::Server& master = cluster.servers[0];
   sandbox::Server& spare = cluster.servers[1];
 };
@@ -91,7 +106,39 @@ void check_restored_server(sandbox::Flavour flavour) {
   CHECK_FALSE(user.spare.query("SHOW TABLES FROM app LIKE 'later'").empty());
 }
 
+void check_call_of_control(sandbox::Flavour flavour) {
+  GrowingCluster user(flavour);
+  orchestrator::ReplicaOptions options;
+  options.password = "not this one";
+  const auto refusal = [&] {
+    const auto error = user.call(options).error();
+    CHECK(error.code == orchestrator::ControlErrc::refused);
+    return error.message;
+  };
+  CHECK_THAT(refusal(), Contains("Access denied") && !Contains(options.password));
+  options.password = sandbox::root_account().password;
+  CHECK_THAT(refusal(), Contains("add the option position") && !Contains("--"));
+  user.spare.execute("DROP DATABASE app");
+  options.dry_run = true;
+  CHECK(user.call(options).value().method == orchestrator::ReplicaPlan::Method::copy);
+  CHECK(user.is_untouched());
+  options.dry_run = false;
+  CHECK_FALSE(user.call(options).value().option_lines.empty());
+  CHECK_THAT(user.steps, Contains("copying the data of"));
+  CHECK(user.call(options).value().method == orchestrator::ReplicaPlan::Method::none);
+  user.check_is_member();
+  CHECK_THAT(e2e::file_text(user.here + "/etc/log"), Contains("prepare-replica") && !Contains(options.password));
+}
+
 }  // namespace
+
+TEST_CASE("A Client adds a MariaDB replica with the administrator's login alone") {
+  check_call_of_control(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("A Client adds a MySQL replica with the administrator's login alone", "[.][mysql]") {
+  check_call_of_control(sandbox::Flavour::mysql);
+}
 
 TEST_CASE("add-replica fills an empty MariaDB server") {
   check_empty_server(sandbox::Flavour::mariadb);

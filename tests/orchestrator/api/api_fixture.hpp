@@ -326,6 +326,7 @@ class ApiFixture {
         {},
         {},
         {},
+        {},
         recoveries,
         readiness,
         *operations,

@@ -62,6 +62,7 @@ ImmediateCommand reset_resolve_cache;
 // new_members.cpp
 AsyncCommand begin_joining;
 AsyncCommand check_copy;
+AsyncCommand prepare_replica;
 
 // pools.cpp
 ImmediateCommand submit_pool_instances;

@@ -78,4 +78,39 @@ asio::awaitable<Reply> check_copy(const ApiServices& services, RequestContext co
   co_return Reply::data(wire::json_of(check));
 }
 
+asio::awaitable<Reply> prepare_replica(const ApiServices& services, RequestContext context) {
+  using Stage = setup::ReplicaPreparation::Stage;
+  const Call call(services, context.user);
+  const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
+  const auto server = new_server(call, context);
+  if (!index || !server) {
+    co_return Reply::rejected(index ? server.error() : index.error());
+  }
+  if (is_outside_token(call, context, *server)) {
+    co_return outside_token(context, *server);
+  }
+  const auto stage = topology::parse_enum<Stage>(query_value(context, "stage"));
+  if (!stage || !services.prepare_replica) {
+    co_return Reply::invalid("stage must be check, prepare or finish; nothing was done");
+  }
+  const auto text = [&context](std::string_view name) { return std::string(query_value(context, name)); };
+  const auto& cluster = call.topology->cluster(*index);
+  setup::ReplicaPreparation preparation{
+      .stage = *stage,
+      .master = call.topology->node(cluster.root).key(),
+      .replica = {*server, cluster.alias, text("position"), text("acceptDifferences") == "true"},
+      .administrator = {text("user"), text("password")}};
+  const auto plan = co_await services.prepare_replica(std::move(preparation));
+  auto reply = !plan ? Reply::failure(plan.error().code, plan.error().message)
+               : stage == Stage::check
+                   ? Reply::done("Nothing was changed")
+                   : Reply::done(server->to_string() + " has the accounts and settings of its master");
+  if (plan) reply.report = wire::json_of(*plan);
+  if (stage == Stage::prepare && reply.error != ControlErrc::refused) {
+    auto line = cluster_audit_line(call, "prepare-replica", cluster, *reply.message);
+    co_await record_audit(services, std::move(line));
+  }
+  co_return reply;
+}
+
 }  // namespace orchestrator::api::control

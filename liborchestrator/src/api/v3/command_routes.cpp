@@ -39,7 +39,7 @@ struct CommandRoute {
 
 constexpr auto optional_texts =
     std::to_array<std::string_view>({"allow", "clusters", "durability", "rebuild", "writeAloneAfter", "instances", "dc",
-                                     "owner", "duration", "timeout", "tag"});
+                                     "owner", "duration", "timeout", "tag", "password", "position"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -91,6 +91,12 @@ std::vector<CommandRoute> action_routes() {
        {},
        recovery_flags},
       {"clusters/:clusterHint/pause", "pause", control::pause_cluster, {}, {"reason"}, {"duration", "owner"}},
+      {"clusters/:clusterHint/prepare-replica",
+       "prepare-replica",
+       control::prepare_replica,
+       {},
+       {"stage", "server", "user"},
+       {"password", "position", "acceptDifferences"}},
       {"clusters/:clusterHint/protect",
        "protect",
        control::protect_cluster,
