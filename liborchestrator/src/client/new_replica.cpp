@@ -18,19 +18,28 @@ class ReplicaAddition {
     }
     if (!plan || options_.dry_run) co_return plan;
     plan = co_await ask_leader("prepare");
-    if (!plan || plan->method == ReplicaPlan::Method::none) co_return plan;
-    const auto joined = co_await control_.begin_joining(cluster_, plan->server);
-    if (!joined) co_return after_changes(joined.error());
-    const auto request = request_for(*plan);
-    const auto report = co_await control_.run(request, std::move(on_step));
-    if (!report) co_return after_changes(report.error());
-    if (report->has_errors()) co_return partly_failed(*report);
-    const auto finished = co_await ask_leader("finish");
-    if (!finished) co_return after_changes(finished.error());
+    if (!plan) co_return plan;
+    if (plan->method != ReplicaPlan::Method::none) {
+      const auto joined = co_await join(*plan, std::move(on_step));
+      if (!joined) co_return after_changes(joined.error());
+    }
+    // The leader may have read the server's settings before they were set, and would keep them for minutes.
+    [[maybe_unused]] const auto readiness = co_await control_.check_readiness(cluster_);
     co_return plan;
   }
 
  private:
+  Control::Pending<ReplicaPlan> join(const ReplicaPlan& plan, Control::OnStep on_step) {
+    const auto listed = co_await control_.begin_joining(cluster_, plan.server);
+    if (!listed) co_return listed.error();
+    const auto request = request_for(plan);
+    const auto report = co_await control_.run(request, std::move(on_step));
+    if (!report) co_return report.error();
+    if (report->has_errors()) co_return partly_failed(*report);
+    auto finished = co_await ask_leader("finish");
+    co_return finished;
+  }
+
   Control::Pending<ReplicaPlan> ask_leader(std::string_view stage) {
     auto request = client::calls::cluster_action(cluster_, "prepare-replica",
                                                  {{"stage", stage},

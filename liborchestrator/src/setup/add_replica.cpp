@@ -121,6 +121,10 @@ class AddReplica final : public Plan::Work {
         channel == nullptr || !channel->is_replicating()) {
       return failure("{} does not replicate; orchestrator-client status says why", name());
     }
+    // The leader may have read the server's settings before they were set, and would keep them for minutes.
+    if (installation_.node) {
+      static_cast<void>(blocking(installation_.node->check_readiness(wanted_.cluster)));
+    }
     print(fmt::format("\n{} is a replica of {}. {} it catch up:\n  {}\n", name(), topology::log_text(wanted_.cluster),
                       needs_lines_ ? "Edit its option file, and watch" : "Watch",
                       topology::log_text(topology::client_command("status", wanted_.cluster))));

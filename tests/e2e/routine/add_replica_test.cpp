@@ -117,6 +117,7 @@ void check_call_of_control(sandbox::Flavour flavour) {
   };
   CHECK_THAT(refusal(), Contains("Access denied") && !Contains(options.password));
   options.password = sandbox::root_account().password;
+  user.spare.execute("SET GLOBAL read_only = ON");
   CHECK_THAT(refusal(), Contains("add the option position") && !Contains("--"));
   user.spare.execute("DROP DATABASE app");
   options.dry_run = true;
