@@ -35,7 +35,7 @@ endif()
 # A node, a client and a short tool, built like another project and run against real servers.
 add_executable(examples_test examples_test.cpp)
 orchestrator_configure_test_target(examples_test)
-target_link_libraries(examples_test PRIVATE test_main e2e_harness)
+target_link_libraries(examples_test PRIVATE test_main failover_harness)
 set_target_properties(examples_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 set(run bash "${CMAKE_CURRENT_SOURCE_DIR}/examples.sh")
 add_test(NAME consumer_examples COMMAND ${run} find_package $<TARGET_FILE:examples_test> ${places} ${ORCHESTRATOR_SANITIZE})

@@ -5,6 +5,7 @@
 #include "catch.hpp"
 #include "group_of_servers.hpp"
 #include "mariadb_servers.hpp"
+#include "routine/newcomer.hpp"
 #include "sandbox/accounts.hpp"
 #include "text.hpp"
 #include "wait_until.hpp"
@@ -58,6 +59,42 @@ TEST_CASE("The watcher follows a rolling patch after an election") {
   CHECK(patched.errors + patched.output ==
         servers[1].endpoint() + " is patched\n" + servers[0].endpoint() + " is patched\n");
   CHECK(prints_master(servers[1]));
+}
+
+TEST_CASE("The examples work with the files of setup --nodes") {
+  e2e::Newcomer user(sandbox::Flavour::mariadb);
+  auto& servers = user.cluster.servers;
+  const sandbox::PortLease raft;
+  const std::vector<std::string> hosts{"127.0.0.11", "127.0.0.12", "127.0.0.13"};
+  std::string nodes;
+  for (const auto& host : hosts) nodes += host + ":" + std::to_string(raft.port()) + ",";
+  REQUIRE(user.setup({"--account", "guard", "--apply", "--nodes", nodes, "--install-dir", ".", "--data-dir", "."})
+              .exit_status == 0);
+  const auto folder = [&](std::size_t node) { return user.here + "/out/" + hosts[node]; };
+  user.start_node(folder(0));
+  user.start_node(folder(1));
+  user.nodes.emplace_back(
+      sandbox::ProcessOptions{{example("embed_node"), "orchestrator.conf.json"}, folder(2) + "/log", folder(2)});
+  user.preamble = ". " + user.here + "/out/client.env; ";
+  REQUIRE(user.shows("raft-status", "survives 1 more failure"));
+  REQUIRE(user.shows("which-cluster-instances shop | wc -l", "3"));
+  const auto command = [&](const std::string& name, const std::string& arguments) {
+    return std::vector<std::string>{"/bin/sh", "-c",
+                                    user.preamble + "exec " + example(name) + R"( "$ORCHESTRATOR_API" )" + arguments};
+  };
+
+  const auto watched = user.here + "/watched";
+  const sandbox::Process watcher({command("watch_clusters", ""), watched});
+  const auto taken = e2e::run(
+      {command("take_over", R"("$ORCHESTRATOR_CA_FILE" )" + servers[0].endpoint() + " " + servers[1].endpoint()),
+       {},
+       60s});
+  INFO(taken.output << taken.errors);
+  REQUIRE(taken.exit_status == 0);
+  CHECK(support::wait_until(
+      [&] { return e2e::contains(e2e::file_text(watched), "shop: master " + servers[1].endpoint()); }, 30s));
+  const auto patched = e2e::run({command("rolling_patch", "shop true"), {}, 120s});
+  CHECK_THAT(patched.errors + patched.output, Catch::EndsWith(servers[1].endpoint() + " is patched\n"));
 }
 
 TEST_CASE("An embedded node joins a group, leads, fails over and publishes to its own store") {

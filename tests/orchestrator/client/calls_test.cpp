@@ -108,6 +108,34 @@ TEST_CASE("A member of a request that cannot be sent is refused") {
   CHECK_FALSE(is_retryable(error));
 }
 
+TEST_CASE("A raw route returns any answer, and the trace names its node") {
+  const HttpServer node([](const std::string& target) {
+    return target == "/api/clusters-info"  ? client_test::json(R"([{"ClusterAlias": "shop"}])")
+           : target == "/api/hang%20up"    ? client_test::Reply("")
+           : target == "/api/leader-check" ? client_test::json("")
+                                           : client_test::reply("404 Not Found", "");
+  });
+  const client_test::ClosedPort dead;
+  orchestrator::ClientOptions options{.urls = dead.url() + " " + node.url()};
+  std::string traced;
+  options.trace = [&](const orchestrator::client::RequestTrace& request) { traced = request.node; };
+  const auto client = Client::create(options).value();
+  const auto answer = blocking(client->get("clusters-info")).value();
+  CHECK(traced == node.url() + "/api");
+  CHECK(orchestrator::parse_result<std::vector<topology::ClusterInfo>>(answer.body).value().at(0).alias == "shop");
+  CHECK_FALSE(orchestrator::parse_result<orchestrator::GroupSummary>(answer.body));
+  CHECK(blocking(client->get("nothing")).value().status == 404);
+  CHECK(is_outcome_unknown(blocking(client->get("hang up")).error()));
+
+  options.only_node = blocking(client->leader()).value();
+  const auto before = node.requests().size();
+  CHECK(blocking(Client::create(options).value()->clusters()));
+  CHECK(node.requests().size() == before + 1);
+  options.only_node = "http://elsewhere/api";
+  CHECK_FALSE(Client::create(options));
+  CHECK_FALSE(Client::create({.urls = node.url(), .header = "X-User: a\r\nAuthorization: b"}));
+}
+
 TEST_CASE("The options of a client are read from the variables of client.env") {
   ::setenv("ORCHESTRATOR_API", "https://a:3000/api https://b:3000/api", 1);
   ::setenv("ORCHESTRATOR_AUTH_PASSWORD", "secret", 1);
