@@ -39,6 +39,7 @@ struct Options {
   std::int64_t jobs = 2 * std::int64_t{std::max(1U, std::thread::hardware_concurrency())};
   bool shrinks = false;
   bool draws_bursts = false;
+  bool prints_hashes = false;
 
   [[nodiscard]] Schedule schedule_of(std::uint32_t seed) const {
     return draws_bursts ? random_burst(seed) : random_schedule(seed);
@@ -85,6 +86,7 @@ bool search(const Options& options) {
     const auto schedule = schedule_at(done);
     const auto outcome = running.front().outcome();
     running.pop_front();
+    if (options.prints_hashes) fmt::print("{} of seed {}\n", outcome.trace_hash, schedule.seed);
     bool has_failed = false;
     for (const auto& [name, details] : outcome.findings) {
       ++counts[name];
@@ -113,6 +115,7 @@ bool check_file(const Options& options) {
     if (line.empty() || line.starts_with('#') || seen++ % options.every != 0) continue;
     const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
     const auto outcome = run(schedule);
+    if (options.prints_hashes) fmt::print("{} of {}\n", outcome.trace_hash, line);
     std::vector<std::string_view> found;
     for (const auto& [name, details] : outcome.findings) {
       if (options.counts(name) || name.starts_with("exception:") || has(after(line, "=>"), name))
@@ -149,6 +152,7 @@ int run_program(int count, char** arguments) {
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");
   add("every", po::value(&options.every)->value_name("N"), "check only each Nth schedule of the file (1)");
+  add("hashes", po::bool_switch(&options.prints_hashes), "print a hash of each timeline, to compare two builds");
   add("replay", po::value(&options.replayed)->value_name("SEED|SCHEDULE"), "print the timeline of one run");
   add("help,h", "print this text");
   po::variables_map given;

@@ -29,6 +29,17 @@ std::string with_short_names(std::string text) {
   return text;
 }
 
+// The nanoseconds of a printed time count the readings of the clock (node_process.cpp), which a refactoring may change.
+std::string without_fractions_of_times(std::string text) {
+  for (auto end = text.find('Z', 1); end != std::string::npos; end = text.find('Z', end + 1)) {
+    const auto point = text.find_last_not_of("0123456789", end - 1);
+    if (point == std::string::npos || text[point] != '.') continue;
+    text.erase(point, end - point);
+    end = point;
+  }
+  return text;
+}
+
 class Run {
  public:
   Run(const Schedule& schedule, World& world, Timeline timeline)
@@ -74,7 +85,8 @@ class Run {
   }
 
   void trace(const std::string& who, const std::string& text) {
-    hash_ = hash_ * 31 + std::hash<std::string>()(who + text) + static_cast<std::size_t>(world_.now.count());
+    hash_ = hash_ * 31 + std::hash<std::string>()(who + without_fractions_of_times(text)) +
+            static_cast<std::size_t>(world_.now.count());
     if (timeline_ == Timeline::printed) {
       fmt::print("{:4}.{:03} {:6} {}\n", world_.now / 1s, (world_.now % 1s).count(), who, with_short_names(text));
     }
