@@ -15,6 +15,7 @@ target_sources(topology_supervisor PRIVATE
   holds.cpp
   indirect_replicas.cpp
   intent.cpp
+  interlocks.cpp
   interrupted_replicas.cpp
   lost_downtime.cpp
   members.cpp

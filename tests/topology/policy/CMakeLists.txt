@@ -6,6 +6,7 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   durability_test.cpp
   failure_scope_test.cpp
   holds_test.cpp
+  interlocks_test.cpp
   members_test.cpp
   obstacles_test.cpp
   plan_test.cpp
