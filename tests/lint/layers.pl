@@ -15,7 +15,9 @@ my %parts = (
   libkvstore => {uses => 'libnet', layers => 'include . http consul|etcd|kubernetes|zookeeper'},
   libtopology => {uses => 'libnet',
     layers => 'include core analysis|binlog|mysql control|discovery detection|model recovery cluster safety engine'
-      . ' operations operations/failover|operations/rejoin operations/rebuild policy supervisor'},
+      . ' operations operations/failover|operations/rejoin operations/rebuild policy supervisor/state supervisor/fence'
+      . ' supervisor/inspection supervisor/recovery supervisor/operations supervisor/controller supervisor/health'
+      . ' supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',
     layers => 'include shared wire client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'
       . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node doctor'},

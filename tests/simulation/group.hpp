@@ -3,7 +3,7 @@
 
 #include "configuration/configuration.hpp"
 #include "node_process.hpp"
-#include "supervisor/memory_store.hpp"
+#include "supervisor/state/memory_store.hpp"
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
 

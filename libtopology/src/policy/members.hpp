@@ -27,7 +27,7 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
                                                                         const Topology& topology);
 [[nodiscard]] bool are_acknowledged(const TransactionSet& errant, const MemberNote& note);
 
-// The remedies have no commands yet; see supervisor/advisor.hpp. `old_masters` are those on the fence list.
+// The remedies have no commands yet; see supervisor/health/advisor.hpp. `old_masters` are those on the fence list.
 [[nodiscard]] std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const InstanceKey> old_masters,
                                                    const FleetView& view, const ViewPolicy& policy);
 

@@ -57,7 +57,7 @@ struct ReadinessFacts {
 
 // Checks each link of a failover by the rules of a recovery, on the latest observations. What only the moment of a
 // failure can tell (who has received the most, whose relay log is applied) is left out. Points about downtimed servers
-// are, too. A cluster that passes must still fail over on the model; see supervisor/predictions.hpp. Pure.
+// are, too. A cluster that passes must still fail over on the model; see supervisor/health/predictions.hpp. Pure.
 [[nodiscard]] ClusterReadiness readiness_of(const Cluster& cluster, const ReadinessFacts& facts);
 
 }  // namespace topology::supervisor

@@ -1,5 +1,5 @@
 // What is shown of recoveries while they run.
-#include "supervisor/live_steps.hpp"
+#include "supervisor/state/live_steps.hpp"
 
 #include <chrono>
 #include <string>

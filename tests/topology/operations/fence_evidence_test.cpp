@@ -1,9 +1,8 @@
 // Which commits of a real old master count as reported to their clients.
-#include "supervisor/fence_evidence.hpp"
-
 #include <future>
 
 #include "operated_cluster.hpp"
+#include "supervisor/fence/evidence.hpp"
 #include "topology/durability.hpp"
 
 using namespace test;

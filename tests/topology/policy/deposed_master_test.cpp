@@ -3,7 +3,7 @@
 
 #include "catch.hpp"
 #include "fleet.hpp"
-#include "supervisor/stored_journal.hpp"
+#include "supervisor/recovery/stored_journal.hpp"
 
 namespace topology::supervisor {
 namespace {

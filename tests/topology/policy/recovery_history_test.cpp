@@ -2,7 +2,7 @@
 #include "policy/recovery_history.hpp"
 
 #include "catch.hpp"
-#include "supervisor/stored_journal.hpp"
+#include "supervisor/recovery/stored_journal.hpp"
 
 namespace topology::supervisor {
 namespace {

@@ -1,5 +1,5 @@
 // When an old master stopped acknowledging transactions.
-#include "supervisor/certificate_settlement.hpp"
+#include "supervisor/fence/certificate_settlement.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"

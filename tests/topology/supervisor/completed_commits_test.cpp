@@ -1,10 +1,8 @@
 // Binary logs that cannot be read to their end, or from their start.
-#include "supervisor/completed_commits.hpp"
-
 #include <fstream>
 
 #include "control_fixture.hpp"
-#include "supervisor/crash_evidence.hpp"
+#include "supervisor/fence/evidence.hpp"
 
 namespace test {
 

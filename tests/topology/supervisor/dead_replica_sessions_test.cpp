@@ -1,7 +1,6 @@
 // Which dump sessions are ended for an absent replica.
-#include "supervisor/dead_replica_sessions.hpp"
-
 #include "catch.hpp"
+#include "supervisor/inspection/master_checks.hpp"
 
 namespace topology::supervisor {
 

@@ -1,5 +1,5 @@
 // When an accepted command spares the question whether this program still leads.
-#include "supervisor/lease.hpp"
+#include "supervisor/state/lease.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>

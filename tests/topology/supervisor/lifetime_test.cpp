@@ -4,7 +4,7 @@
 #include "catch.hpp"
 #include "event_loop.hpp"
 #include "sandbox_server.hpp"
-#include "supervisor/memory_store.hpp"
+#include "supervisor/state/memory_store.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {

@@ -1,0 +1,286 @@
+// Changes the records in memory. The controller stores them before it acts on them.
+#include "supervisor/controller/record_updates.hpp"
+
+#include "policy/absent_members.hpp"
+#include "policy/holder_relay_logs.hpp"
+#include "policy/interrupted_replicas.hpp"
+#include "policy/lost_downtime.hpp"
+#include "policy/members.hpp"
+#include "policy/overdue_probe.hpp"
+#include "policy/read_only_masters.hpp"
+#include "policy/recovery_order.hpp"
+#include "supervisor/fence/fence_list.hpp"
+
+namespace topology::supervisor {
+
+namespace {
+
+// The probes of a dead server are far apart. A sole survivor lists no replica, and any member may become one.
+void probe_missing_semi_sync_replicas(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
+  const auto probe = [&](const InstanceKey& server) {
+    if (const auto* const node = view.find(server); node != nullptr && !node->observation->check.last_check_valid) {
+      discovery.discover_later(server);
+    }
+  };
+  if (record.has_term() && record.holders.wait_count == 0) {
+    std::ranges::for_each(record.members, probe);
+  } else {
+    std::ranges::for_each(record.holders.replicas, probe, &ReplicaProcess::key);
+  }
+}
+
+// The master lists a replica again, and the cluster is shown as unprotected until a probe has reached one.
+void probe_last_replicas(const Node& master, const FleetView& view, Discovery& discovery) {
+  const auto answers = [&](NodeIndex index) { return view.topology->node(index).observation->check.last_check_valid; };
+  if (!master.instance()->replicas.empty() && std::ranges::none_of(master.replicas, answers)) {
+    for (const auto index : master.replicas) {
+      discovery.discover_later(view.topology->node(index).key());
+    }
+  }
+}
+
+bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
+  const auto* const writer = record.has_term() ? view.find(record.last_writer()) : nullptr;
+  return writer != nullptr && writer->observation->check.last_check_valid && writer->instance()->read_only;
+}
+
+}  // namespace
+
+RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetView& view) {
+  follow_notes(keeper_.notes(), cluster, view);
+  const auto* const master = serving_master(*view.topology, cluster);
+  if (master == nullptr || context_.activities.is_new_master(master->key())) {
+    co_return;
+  }
+  probe_last_replicas(*master, view, context_.discovery);
+  if (context_.fence_list->may_be_deposed(master->key())) {
+    // A forced failover may take long to reach its fence, and the master may fail first.
+    if (!context_.activities.is_being_replaced(master->key()) ||
+        context_.activities.must_wait(Work::term_review, cluster.id)) {
+      co_return;
+    }
+  } else if (!context_.activities.must_wait(Work::record_update, cluster.id)) {
+    co_await update_master(cluster, *master, view);
+  }
+  if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
+    reviews_->consider(cluster.id, *view.topology, *master);
+  }
+}
+
+// A master that was changed by hand has the settings that its operator wants.
+RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const Node& master, const FleetView& view) {
+  const auto& topology = *view.topology;
+  auto record = records_[cluster.id];
+  const auto is_promoting_it = [&](const auto& each) {
+    return each.second.successor == master.key() && (context_.activities.must_wait(Work::record_update, each.first) ||
+                                                     (each.second.has_term() && !record.has_term()));
+  };
+  // With a term of its own, an old master that was never fenced would get semi-sync replicas, and commit again.
+  const auto has_replaced_it = [&](const auto& each) {
+    return each.second.last_writer() != master.key() && std::ranges::binary_search(each.second.members, master.key()) &&
+           unseen_successor_of(master, each.second, topology);
+  };
+  if (record.master != master.key() &&
+      (std::ranges::any_of(records_, is_promoting_it) || std::ranges::any_of(records_, has_replaced_it))) {
+    co_return;
+  }
+  if ((record.master != master.key() || record.successor == master.key()) && record.has_settings()) {
+    RecoveryQuery query{.cluster_id = cluster.id, .successor = master.key(), .stage = RecoveryStage::ended};
+    query.page.size = 1;
+    const auto question = [query](StoreView& view) { return view.recoveries(query); };
+    const auto found = co_await context_.store.ask(question);
+    if (!found) {
+      co_return;
+    }
+    const bool is_promoted =
+        !found->empty() && (record.successor == master.key() || found->front().ended_at > record.since ||
+                            (found->front().key == record.master && record.durability != Durability::undeclared));
+    const auto uid = is_promoted ? found->front().uid : std::string();
+    const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
+    const auto steps = co_await context_.store.ask(read_steps);
+    if (!steps || context_.activities.must_wait(Work::record_update, cluster.id) ||
+        records_[cluster.id].term_number != record.term_number) {
+      co_return;
+    }
+    record = records_[cluster.id];
+    // A takeover has moved the events. They count as running until they are read, since the successor may fail first.
+    std::vector<mysql::ScheduledEvent> moved;
+    if (read_order(*steps).is_takeover()) {  // one that has lost the old master may have lowered semi-sync
+      moved = std::exchange(record.events, {});
+      record = found->front().errors.empty() ? without_carried_settings(record) : record;
+    }
+    record =
+        is_promoted || (record.has_term() && record.successor == master.key())
+            ? inherited(std::move(record), master.key())
+            : ClusterRecord{.members = record.members, .notes = record.notes, .term_number = record.term_number + 1};
+    record.events = std::move(moved);
+  }
+  if (record.master != master.key() || record.started == std::chrono::sys_seconds()) {
+    record.master = master.key();
+    record.since = std::chrono::time_point_cast<Time::duration>(master.observation->check.last_seen);
+  }
+  // A promotion removes the channel from the last probe, whether or not it could remove it from the server.
+  record.has_former_source =
+      record.has_former_source && (master.instance()->is_replica() ||
+                                   view.was_operated_since(master.key(), master.observation->check.last_attempted));
+  follow_members(record.members, cluster, topology);
+  record = declared(std::move(record), context_.policy.durability(cluster));
+  const auto is_changing = [&](const InstanceKey& replica) {
+    return view.was_operated_since(replica, SystemTime::max());
+  };
+  records_[cluster.id] =
+      updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
+}
+
+// After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
+void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
+  const auto& record = view.record_of(cluster);
+  const auto& topology = *view.topology;
+  const auto index = record.has_term() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto* const writer = index ? &topology.node(*index) : nullptr;
+  if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
+    context_.discovery.discover_later(writer->key());  // the detector does not tell of its return
+  }
+  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).has_term() ||
+      (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
+    return;
+  }
+  const auto clusters = topology.clusters();
+  const auto holder = std::ranges::find(clusters, cluster, &Cluster::id);
+  if (record.successor ||
+      (holder != clusters.end() && context_.fence_list->may_be_deposed(topology.node(holder->root).key()))) {
+    context_.discovery.note_successor(cluster, writer->key());
+  }
+}
+
+// A replica that was silent may answer a probe before it executes the STOP that has timed out.
+void RecordUpdates::distrust_first_probes(const ClusterRecord& record, const Topology& earlier, const FleetView& view) {
+  for (const auto& replica : record.interrupted) {
+    const auto index = earlier.find(replica.key);
+    const auto* const seen = index ? earlier.node(*index).observation.get() : nullptr;
+    if (seen != nullptr && seen->check.last_checked != SystemTime() &&
+        (!seen->check.last_check_valid || is_overdue(*seen, context_.policy.analysis.view.poll_interval, view.now))) {
+      auto& time = (*context_.operated_at)[replica.key];
+      time = std::max(time, view.now);
+    }
+  }
+}
+
+void RecordUpdates::check_holders(const FleetView& view) {
+  for (auto& [server, time] : *context_.operated_at) {  // the clock may have been set back
+    time = time == SystemTime::max() ? time : std::min(time, view.now);
+  }
+  const auto earlier = std::exchange(checked_topology_, view.topology);
+  for (auto& [cluster, record] : records_) {
+    distrust_first_probes(record, *earlier, view);
+    if (!context_.activities.must_wait(Work::record_update, cluster)) {
+      keep_id_with_writer(cluster, view);
+      follow_interrupted_replicas(record, view);
+    }
+    if (!context_.activities.is_idle(cluster) ||
+        has_read_only_writer(record, view)) {  // either may need a replica that is back
+      probe_missing_semi_sync_replicas(record, view, context_.discovery);
+    }
+    if (record.holders.wait_count == 0) {
+      continue;
+    }
+    const auto& detector = context_.monitor.detector();
+    const auto ping = detector.last_seen(record.last_writer());
+    if (ping && (record.holders.bypass_count != ping->semi_sync.bypass_count() || ping->precedes_shutdown ||
+                 record.holders.released_at_shutdown)) {
+      record.observe(recovery::term::Pinged{detector.pings(record.last_writer()).answered, view.now});
+    }
+    note_refetching(record, *view.topology, *earlier, ping);
+    if (!context_.activities.must_wait(Work::record_update, cluster)) {
+      if (ping && ping->unacknowledged_for.count() > 0) {
+        note_restarts(record, view, *earlier, detector.pings(record.last_writer()).answered);
+      }
+      const auto& judgements = context_.monitor.judgements();
+      const auto judged = judgements.find(record.last_writer());
+      follow_relay_logs(record, view, judged == judgements.end() ? nullptr : &judged->second);
+    }
+  }
+}
+
+// An operation may take a server out of its cluster before any check has seen it there.
+void RecordUpdates::record_members(const InstanceKey& server) {
+  const auto topology = context_.discovery.topology();
+  const auto index = topology->find(server);
+  if (!keeper_.is_loaded() || !index) {
+    return;
+  }
+  const auto& cluster = topology->cluster_of(topology->node(*index));
+  const auto* const master = serving_master(*topology, cluster);
+  if (master != nullptr && !context_.activities.must_wait(Work::record_update, cluster.id) &&
+      !context_.fence_list->may_be_deposed(master->key())) {
+    follow_members(records_[cluster.id].members, cluster, *topology);
+  }
+}
+
+void RecordUpdates::record_success(const operations::Request& request, const ClusterId& cluster,
+                                   bool has_moved_events) {
+  using operations::Kind;
+  if (operations::find_operation(request.operation)->kind == Kind::stop) {
+    keeper_.end_interruption(request.instance);
+  }
+  const auto found = records_.find(cluster);
+  if (found == records_.end()) {
+    return;
+  }
+  auto& record = found->second;
+  const auto& row = *operations::find_operation(request.operation);
+  const bool disables = row.variant == operations::Variant::plain;
+  if (request.instance == record.master && has_moved_events) {
+    std::ranges::move(std::exchange(record.missing_events, {}), std::back_inserter(record.events));
+    inspection_->forget_events(record.master);
+  } else if (request.instance == record.master && row.kind == Kind::semi_sync_source) {
+    record.wait_count = record.timeout_ms = record.waits_after_sync = {};
+  } else if (const auto replica = std::ranges::find(record.replicas, request.instance, &KeptReplica::key);
+             replica != record.replicas.end() && row.kind == Kind::semi_sync_replica && disables) {
+    replica->acknowledges = {};
+    replica->is_excluded = true;
+  }
+}
+
+void RecordUpdates::purge(const FleetView& view) {
+  const auto clusters = view.topology->clusters();
+  if (clusters.empty()) {
+    return;
+  }
+  if (const auto now = std::chrono::steady_clock::now(); now >= next_purge_) {
+    next_purge_ = now + std::chrono::hours(1);
+    std::erase_if(records_,
+                  [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
+  }
+  std::erase_if(keeper_.notes(), [&](const auto& each) { return view.find(each.first) == nullptr; });
+}
+
+// After an error, the downtimes bring the losses back, and the next call tries again.
+RecordUpdates::Task RecordUpdates::update_losses(const FleetView& view,
+                                                 const std::function<bool(const InstanceKey&)>& awaits_move) {
+  auto commands = follow_lost_downtimes(keeper_.notes(), view, context_.policy.lost_instances_downtime);
+  for (const auto& key : found_again(view, std::bind_front(&FenceList::is_replaced, context_.fence_list))) {
+    // A running recovery may be replacing the master that it follows.
+    if (awaits_move(key) || context_.activities.must_wait(Work::old_master_check, view.note_on(key).lost->cluster)) {
+      continue;
+    }
+    std::erase_if(commands, [&](const Command& each) {
+      const auto* const begin = std::get_if<BeginDowntime>(&each);
+      return begin != nullptr && begin->downtime.key == key;
+    });
+    if (auto end = end_loss(keeper_.notes(), key, view)) {
+      context_.log.info({.instance = key.to_string()},
+                        "{} has a place in its cluster again: its downtime as lost in a recovery ends", key);
+      commands.push_back(std::move(*end));
+    }
+  }
+  if (commands.empty()) {
+    co_return;
+  }
+  const auto applied = co_await context_.store.apply(std::move(commands));
+  if (!applied) {
+    context_.log.warning({}, "cannot store the downtimes of lost servers: {}; retrying", applied.error().message());
+  }
+}
+
+}  // namespace topology::supervisor

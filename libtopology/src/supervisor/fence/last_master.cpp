@@ -1,0 +1,159 @@
+// Finds a cluster's last writer in its record. The topology forgets the source of a replica that was reset or detached.
+#include "supervisor/fence/last_master.hpp"
+
+#include <algorithm>
+
+#include "core/format.hpp"
+#include "policy/failure_scope.hpp"
+#include "policy/read_only_masters.hpp"
+#include "supervisor/fence/fence_list.hpp"
+#include "topology/remedy.hpp"
+
+namespace topology::supervisor {
+namespace {
+
+// Finds the record that lists the member. The record of its present cluster comes first.
+const ClusterRecords::value_type* record_with(const InstanceKey& member, const FleetView& view) {
+  const auto index = view.topology->find(member);
+  if (!index || !view.records) {
+    return nullptr;
+  }
+  const auto has_master = [](const auto& each) { return each.second.last_writer().is_valid(); };
+  auto found = view.records->find(view.topology->cluster_of(view.topology->node(*index)).id);
+  if (found == view.records->end() || !has_master(*found)) {
+    found = std::ranges::find_if(*view.records, [&](const auto& each) {
+      return has_master(each) && std::ranges::binary_search(each.second.members, member);
+    });
+  }
+  return found == view.records->end() ? nullptr : &*found;
+}
+
+// The cluster's id may have gone with replicas that have left the master.
+recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& context) {
+  const auto view = context.view();
+  const auto index = view.topology->find(server);
+  if (!index || view.topology->node(*index).master) {
+    return {};
+  }
+  const auto* const recorded = record_with(server, view);
+  Finding finding;
+  finding.key = server;
+  finding.cluster.id = recorded != nullptr && recorded->second.last_writer() == server
+                           ? recorded->first
+                           : view.topology->cluster_of(view.topology->node(*index)).id;
+  const auto& detector = context.monitor.detector();
+  return read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
+}
+
+std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& member, Context& context) {
+  const auto view = context.view();
+  const auto* const recorded = record_with(member, view);
+  if (recorded == nullptr) {
+    return std::nullopt;
+  }
+  const auto& [cluster, record] = *recorded;
+  Finding finding;
+  finding.cluster.id = cluster;
+  // A record without settings names a successor only once that has been seen to take writes.
+  finding.key = record.has_settings() ? record.last_writer()
+                                      : context.fence_list->successor_of(record.master).value_or(record.master);
+  const auto& detector = context.monitor.detector();
+  // No probe shows where a listed replica is now, so the operation reads all of them.
+  auto failure = master_failure(
+      view, {finding, context.policy, detector.last_seen(finding.key), detector.pings(finding.key), SystemTime::max()});
+  operations::LastMaster last{std::move(failure.lost)};
+  for (const auto& replica : failure.replicas) {
+    last.replicas.push_back(replica.instance->key);
+  }
+  for (const auto& holder : last.master.holders.replicas) {
+    if (std::ranges::count(last.replicas, holder.key) == 0) {
+      last.replicas.push_back(holder.key);
+    }
+  }
+  for (const auto& key : record.members) {
+    const auto index = view.topology->find(key);
+    const auto* const node = index ? &view.topology->node(*index) : nullptr;
+    if (node != nullptr && node->instance() != nullptr && !node->master && key != finding.key &&
+        !context.fence_list->may_be_deposed(key) && std::ranges::count(last.replicas, key) == 0) {
+      last.replicas.push_back(key);
+    }
+  }
+  return last;
+}
+
+// Any member may have replaced the recorded master after the backup.
+Departure describe_possible_successor(const ClusterRecord& record, const Node& master, const FleetView& view) {
+  if (!master.observation->check.last_check_valid || !master.instance()->read_only) {
+    return {};
+  }
+  for (const auto& member : record.members) {
+    const auto* const node = view.find(member);
+    if (node == nullptr || !node->observation->check.last_check_valid || node->cluster != master.cluster) {
+      return {format("orchestrator's state was restored, and {} may have replaced {} since", member, master.key()),
+              format("check {}; if it has not been the master since, use set-writeable", member),
+              conditional({"set-writeable", master.key()})};
+    }
+  }
+  return {};
+}
+
+Departure describe_unseen_successor(const ClusterRecord& record, const Node& master, const Context& context,
+                                    const Topology& topology) {
+  std::vector<InstanceKey> lost_candidates;
+  std::ranges::copy_if(record.members, std::back_inserter(lost_candidates), [&](const InstanceKey& member) {
+    const auto* const deposed = context.fence_list->find(member);
+    return deposed != nullptr && !deposed->was_master && !deposed->is_replaced;
+  });
+  auto successor = unseen_successor_of(master, record, topology, std::move(lost_candidates));
+  if (!successor) {
+    return {};
+  }
+  return {
+      std::move(successor->problem),
+      master.instance()->read_only
+          ? format("choose between {} and {}; there, use reset-replica if it has a source, and set-writeable "
+                   "--accept-data-loss",
+                   master.key(), successor->key)
+          : format("if {} is the master, use set-read-only on {}; otherwise forget it", successor->key, master.key()),
+      conditional({master.instance()->read_only ? "set-writeable" : "set-read-only", master.key()})};
+}
+
+}  // namespace
+
+void add_records(operations::Options& options, Context& context) {
+  options.recall = [&context](const InstanceKey& key) { return recall_master(key, context); };
+  options.last_master = [&context](const InstanceKey& member) { return recall_last_writer(member, context); };
+}
+
+// The fence list decides about old masters and their successors.
+Departure describe_departure(const InstanceKey& server, const Context& context) {
+  const auto view = context.view();
+  const auto* const recorded = record_with(server, view);
+  if (recorded == nullptr || context.fence_list->may_be_deposed(server)) {
+    return {};
+  }
+  const auto& master = recorded->second.last_writer();
+  const auto& node = view.topology->node(*view.topology->find(server));
+  if (auto unseen = describe_unseen_successor(recorded->second, node, context, *view.topology);
+      !unseen.problem.empty() || recorded->second.durability != Durability::wait) {
+    return unseen;
+  }
+  if (master == server && recorded->second.holders.is_restored) {
+    return describe_possible_successor(recorded->second, node, view);
+  }
+  const bool was_promoted = context.fence_list->successor_of(master) == server ||
+                            context.activities.is_new_master(server) ||
+                            (node.instance() != nullptr && !node.instance()->read_only);
+  if (master == server || was_promoted || node.master) {
+    return {};
+  }
+  const auto seen = context.discovery.observation(master);
+  auto problem = format("{} may lack commits of {}, the last master of its cluster", server, master);
+  if (const Action attach{"attach-replica", server, master}; seen && seen->check.last_check_valid) {
+    return {std::move(problem), client_command(attach), attach};
+  }
+  return {std::move(problem), format("start {}; if it is gone for good, use set-writeable", master),
+          conditional({"set-writeable", server})};
+}
+
+}  // namespace topology::supervisor

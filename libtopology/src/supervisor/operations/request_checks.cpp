@@ -1,0 +1,219 @@
+// Checks a request against what only a supervisor knows: maintenance, the fence list and the promotion rules.
+#include "engine/operation.hpp"
+#include "policy/own_settings.hpp"
+#include "policy/recovery_history.hpp"
+#include "supervisor/fence/evidence.hpp"
+#include "supervisor/fence/fence_list.hpp"
+#include "supervisor/fence/rejoin_options.hpp"
+#include "supervisor/operations/planned_operations.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+using operations::refusal;
+
+namespace {
+
+// The rows that change where a replica replicates from.
+bool moves_replicas(const operations::OperationRow& row) {
+  return row.answer == operations::Answer::moved || row.scope == operations::Scope::replicas;
+}
+
+std::vector<InstanceKey> keys_of_replicas(const Topology& topology, const InstanceKey& master) {
+  std::vector<InstanceKey> keys;
+  if (const auto index = topology.find(master)) {
+    for (const auto replica : topology.node(*index).replicas) {
+      keys.push_back(topology.node(replica).key());
+    }
+  }
+  return keys;
+}
+
+// A lost replica still names an old master as its source, or has been detached from one.
+void add_absent_servers(const std::vector<DeposedMaster>& masters, const Topology& topology,
+                        operations::Options& options) {
+  std::map<InstanceKey, InstanceKey> successors;
+  options.fenced.clear();
+  options.lost_replicas.clear();
+  for (const auto& master : masters) {
+    const auto added = successors.emplace(master.key, rejoin_request(topology, master).new_master).first;
+    if (!master.is_settled) {
+      options.fenced.insert(*added);
+    }
+  }
+  for (const auto& node : topology.nodes()) {
+    const auto named = node.instance() == nullptr ? InstanceKey() : node.instance()->master_key();
+    const auto source = node.master ? topology.node(*node.master).key() : named.reattached();
+    const auto successor = successors.contains(source) ? successors.at(source) : source;
+    if (node.key() != successor && (named.is_detached() || options.fenced.contains(source))) {
+      options.lost_replicas.emplace(node.key(), successor);
+    }
+  }
+}
+
+// A master may have a stopped channel from its time as a replica, which makes its former source look like a co-master.
+bool is_plain_replica(const Topology& topology, const Node& node) {
+  if (!node.master || !node.is_co_master) {
+    return node.master.has_value();
+  }
+  const auto& master = *topology.node(*node.master).instance();
+  return node.instance()->read_only && !master.read_only && !is_started(master.primary_channel()->io_thread);
+}
+
+// An old master is copied from its successor, and a replica from its source.
+Result<void> choose_donor(operations::Request& request, const Topology& topology, const DeposedMaster* deposed,
+                          operations::Options& options) {
+  options.is_new_server = false;
+  const auto index = topology.find(request.instance);
+  if (deposed != nullptr && deposed->is_replaced && !deposed->is_settled) {
+    auto rejoin = rejoin_request(topology, *deposed);
+    request.destination = request.destination.value_or(rejoin.new_master);
+    request.tls = std::move(rejoin.tls);
+    request.channel_options = std::move(rejoin.channel_options);
+  } else if (!index || !is_plain_replica(topology, topology.node(*index))) {
+    options.is_new_server = true;
+    if (!request.destination) {
+      return refusal(
+          "{} is neither a replica nor an old master; if it is the master, run switchover first; otherwise name the "
+          "donor with -d",
+          request.instance);
+    }
+  } else if (!request.destination) {
+    request.destination = topology.node(*topology.node(*index).master).key();
+  }
+  request.siblings = keys_of_replicas(topology, *request.destination);
+  return {};
+}
+
+// The copy could not be attached to a fenced master, and the server's own data would be gone by then.
+Result<void> check_rebuild_source(const operations::Request& request, const operations::Options& options) {
+  const auto fenced = options.fenced.find(*request.destination);
+  if (fenced == options.fenced.end() || fenced->second == fenced->first || request.allows(Refusal::fenced)) {
+    return {};
+  }
+  return refusal(Refusal::fenced, "{} has been replaced; name its successor {} as the destination", fenced->first,
+                 fenced->second);
+}
+
+// Adds what is on record of the server. A verdict compares it with its successor, and with no other destination.
+asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const FleetView& view,
+                                              const DeposedMaster* deposed, operations::Request& request,
+                                              operations::Options& options) {
+  options.is_incomplete = view.note_on(request.instance).copies > 0;
+  options.rewind = view.note_on(request.instance).rewind;
+  options.unacknowledged = {};
+  auto done = choose_donor(request, *view.topology, deposed, options);
+  done = done ? check_rebuild_source(request, options) : done;
+  if (!done || deposed == nullptr || deposed->is_settled || !deposed->was_master || options.save_directory.empty() ||
+      request.destination != rejoin_request(*view.topology, *deposed).new_master) {
+    co_return done;
+  }
+  const auto proved = co_await read_unacknowledged(store, deposed->recovery_uid);
+  if (!proved) {
+    co_return proved.error();
+  }
+  options.unacknowledged = proved->value_or(TransactionSet());
+  co_return done;
+}
+
+// MariaDB only. Empty for a reopening or a switchover.
+TransactionSet received_by_successor(std::span<const recovery::JournalEntry> journal, const InstanceKey& successor) {
+  std::string received;
+  for (const auto& entry : journal) {
+    for (const auto& [name, value] : entry.facts) {
+      if (entry.step == recovery::Step::promote && entry.instance == successor && name == "received") {
+        received = value;
+      }
+    }
+  }
+  const auto parsed = TransactionSet::parse(Flavour::mariadb, received);
+  return parsed ? *parsed : TransactionSet();
+}
+
+// A recovery that another node has finished lacks the coordinates, but its journal has the transactions.
+asio::awaitable<void> recall_promotion(OperationStore& store, InstanceKey server, operations::Options& options) {
+  const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
+  const auto promotions = co_await store.ask(question);
+  for (std::size_t at = 0; promotions && at < promotions->size() && options.promoted_with.empty(); ++at) {
+    if (const auto start = parse_binlog_coordinates((*promotions)[at].successor_coordinates)) {
+      options.promoted_at = *start;
+      co_return;
+    }
+    const auto read_steps = [uid = (*promotions)[at].uid](StoreView& view) { return view.steps(uid); };
+    const auto steps = co_await store.ask(read_steps);
+    options.promoted_with = steps ? received_by_successor(journal_of(*steps), server) : TransactionSet();
+  }
+}
+
+}  // namespace
+
+asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& request, operations::Options& options) {
+  using operations::Kind;
+  const auto* const row = operations::find_operation(request.operation);
+  if (row == nullptr) {
+    co_return make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation));
+  }
+  const auto view = context_.view();
+  const auto own = settings_at(request.instance, *view.topology, context_.policy);
+  options.choice = choice_with(own, context_.policy);
+  options.catch_up_timeout = own.catch_up_timeout ? *own.catch_up_timeout : options.catch_up_timeout;
+  if (const auto seen = context_.discovery.observation(request.instance);
+      context_.policy.clones_mysql && seen && seen->instance && !seen->instance->version.is_mariadb()) {
+    options.rebuilds_by_hook = false;
+    options.check_rebuild = nullptr;
+  }
+  if (const auto maintenance = options.maintenance(request.instance);
+      !maintenance.empty() && moves_replicas(*row) && !request.allows(Refusal::maintenance)) {
+    co_return refusal(Refusal::maintenance, "{} is in maintenance by {}; use end-maintenance", request.instance,
+                      maintenance);
+  }
+  const bool needs_fence_list = moves_replicas(*row) || row->kind == Kind::takeover || row->kind == Kind::rejoin ||
+                                row->kind == Kind::rebuild || row->kind == Kind::purge || row->name == "set-writeable";
+  if (!needs_fence_list) {
+    co_return Result<void>();
+  }
+  const auto history = co_await context_.fence_list->read_stored();
+  if (!history) {
+    co_return history.error();
+  }
+  const auto& masters = history->masters;
+  add_absent_servers(masters, *view.topology, options);
+  const auto found = std::ranges::find(masters, request.instance, &DeposedMaster::key);
+  if (row->name == "rejoin" && view.note_on(request.instance).copies > 0 && !request.force) {
+    co_return refusal("the rebuild of {} has not ended; repeat it, or use attach-replica if the copy is complete",
+                      request.instance);
+  }
+  const bool is_lost = request.destination && view.note_on(request.instance).lost;
+  if (request.unacknowledged && (found == masters.end() || found->is_settled) && !is_lost) {
+    co_return refusal("{} is no longer a fenced old master", request.instance);
+  }
+  if (row->kind == operations::Kind::rebuild) {
+    const auto* const deposed = found == masters.end() ? nullptr : &*found;
+    const auto prepared = co_await prepare_rebuild(context_.store, view, deposed, request, options);
+    co_return prepared;
+  }
+  if (row->kind == Kind::rejoin && request.destination) {
+    request.siblings = keys_of_replicas(*view.topology, *request.destination);
+  }
+  if (row->name != "rejoin") {
+    co_return Result<void>();
+  }
+  if (found == masters.end() || (!found->is_replaced && found->is_settled)) {
+    co_return refusal("no recovery that is on record has replaced {}, or it is a master again", request.instance);
+  }
+  if (request.accept_data_loss) {
+    co_return refusal("a server cannot rejoin with transactions that its master lacks; nothing was done");
+  }
+  co_await recall_promotion(context_.store, request.instance, options);
+  auto rejoin = rejoin_request(*view.topology, *found);
+  request.destination = rejoin.new_master;
+  request.siblings = std::move(rejoin.siblings);
+  request.tls = std::move(rejoin.tls);
+  request.channel_options = std::move(rejoin.channel_options);
+  if (!request.allows(Refusal::identity)) {
+    options.connect_options = expecting(options, found->identities()).connect_options;
+  }
+  co_return Result<void>();
+}
+
+}  // namespace topology::supervisor

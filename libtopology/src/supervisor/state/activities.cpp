@@ -1,0 +1,52 @@
+// Derives the activity of a cluster from its recovery and its operations.
+#include "supervisor/state/activities.hpp"
+
+#include "policy/overdue_probe.hpp"
+#include "supervisor/state/context.hpp"
+#include "supervisor/state/job_list.hpp"
+
+namespace topology::supervisor {
+
+ClusterActivity Activities::in(const ClusterId& cluster) const {
+  using enum ClusterActivity::Phase;
+  const auto found = recoveries_.find(cluster);
+  const auto phase = found != recoveries_.end()    ? (found->second.keeps_writer ? recovery_beside_writer : recovery)
+                     : reserved_.contains(cluster) ? switchover_hooks
+                                                   : idle;
+  return {!is_history_loaded, phase, context_.jobs->operations_in(cluster)};
+}
+
+RunningRecovery* Activities::recovery_in(const ClusterId& cluster) {
+  const auto found = recoveries_.find(cluster);
+  return found == recoveries_.end() ? nullptr : &found->second;
+}
+
+bool Activities::is_being_replaced(const InstanceKey& server) const {
+  return std::ranges::any_of(recoveries_, [&](const auto& each) { return each.second.replaced == server; });
+}
+
+void Activities::update_promotions(const Topology& topology) {
+  std::erase_if(promoted_, [&](const auto& promoted) {
+    const auto index = topology.find(promoted.first);
+    return index && topology.node(*index).instance() != nullptr &&
+           is_probed_since(*topology.node(*index).observation, promoted.second);
+  });
+}
+
+bool Activities::reserve(const std::set<ClusterId>& clusters, const std::string& takeover) {
+  if (std::ranges::any_of(clusters, [this](const ClusterId& each) { return recoveries_.contains(each); })) {
+    return false;
+  }
+  for (const auto& cluster : clusters) {
+    reserved_[cluster] = takeover;
+  }
+  return true;
+}
+
+void Activities::end_reservation(const std::string& takeover) {
+  if (std::erase_if(reserved_, [&](const auto& each) { return each.second == takeover; }) > 0) {
+    context_.wake();
+  }
+}
+
+}  // namespace topology::supervisor

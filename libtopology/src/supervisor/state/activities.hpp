@@ -1,0 +1,57 @@
+// What is running in each cluster, and which masters it has replaced or promoted.
+#pragma once
+
+#include <map>
+
+#include "policy/interlocks.hpp"
+#include "policy/operation_locks.hpp"
+
+namespace topology::supervisor {
+
+struct Context;
+
+struct RunningRecovery {
+  std::optional<InstanceKey> replaced{};  // the failed server, unless it is only made writable again
+  // The writer can commit: the recovery is forced, is that of an intermediate master, still waits for operations, or
+  // has made its successor writable.
+  bool keeps_writer = false;
+  std::optional<RunningHook> hook{};  // the hook that it waits for before its first change
+};
+
+// Belongs to one term of leadership, and is confined to one executor.
+class Activities {
+ public:
+  explicit Activities(const Context& context) : context_(context) {}
+
+  [[nodiscard]] ClusterActivity in(const ClusterId& cluster) const;
+  [[nodiscard]] bool must_wait(Work work, const ClusterId& id) const { return supervisor::must_wait(work, in(id)); }
+  [[nodiscard]] bool is_idle(const ClusterId& id) const { return in(id).phase == ClusterActivity::Phase::idle; }
+  // Whether a recovery or an operation is changing the cluster.
+  [[nodiscard]] bool has_work(const ClusterId& id) const {
+    return !is_idle(id) || in(id).operations != ClusterActivity::Operations::none;
+  }
+
+  // Null if no recovery is running in the cluster.
+  [[nodiscard]] RunningRecovery* recovery_in(const ClusterId& cluster);
+  void begin_recovery(const ClusterId& cluster) { recoveries_.try_emplace(cluster); }
+  void end_recovery(const ClusterId& cluster) { recoveries_.erase(cluster); }
+  // Keeps a failover from starting while the hooks of a takeover may fence the master. False if a recovery has begun.
+  [[nodiscard]] bool reserve(const std::set<ClusterId>& clusters, const std::string& takeover);
+  void end_reservation(const std::string& takeover);
+
+  [[nodiscard]] bool is_being_replaced(const InstanceKey& server) const;
+  // Whether the server has been made writable, and the topology may still show it as a replica or as read-only.
+  [[nodiscard]] bool is_new_master(const InstanceKey& server) const { return promoted_.contains(server); }
+  void record_promotion(const InstanceKey& server) { promoted_[server] = std::chrono::system_clock::now(); }
+  void update_promotions(const Topology& topology);
+
+  bool is_history_loaded = false;
+
+ private:
+  const Context& context_;
+  std::map<ClusterId, RunningRecovery> recoveries_;
+  std::map<ClusterId, std::string> reserved_;   // with the uid of the takeover
+  std::map<InstanceKey, SystemTime> promoted_;  // with the time of the promotion
+};
+
+}  // namespace topology::supervisor

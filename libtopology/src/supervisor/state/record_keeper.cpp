@@ -1,0 +1,392 @@
+// Stores the records that have changed, and applies the events of the write terms to them.
+#include "supervisor/state/record_keeper.hpp"
+
+#include "core/pause.hpp"
+#include "core/server_start.hpp"
+#include "policy/fleet_evidence.hpp"
+#include "recovery/ackers.hpp"
+#include "recovery/assessment.hpp"
+
+namespace topology::supervisor {
+
+namespace asio = boost::asio;
+
+// ---- The store ------------------------------------------------------------------------------------------------------
+
+asio::awaitable<bool> RecordKeeper::load() {
+  if (is_loaded_) {
+    co_return true;
+  }
+  const auto texts = co_await context_.store.ask(std::mem_fn(&StoreView::cluster_records));
+  if (!texts || is_loaded_) {
+    co_return is_loaded_;
+  }
+  for (const auto& [cluster, text] : *texts) {
+    if (auto record = decode_cluster_record(text, context_.store.restoration())) {
+      for (const auto& note : record->notes) {
+        notes_.emplace(note.key, note);
+      }
+      stored_.emplace(cluster, std::move(*record));
+    } else {
+      context_.log.error({}, "the stored settings of cluster {} cannot be read: {}", cluster, record.error().message());
+    }
+  }
+  records_ = stored_;
+  is_loaded_ = true;
+  co_return true;
+}
+
+void RecordKeeper::file_notes() {
+  std::erase_if(notes_, [](const auto& each) { return each.second.is_empty(); });
+  for (auto& [cluster, record] : records_) {
+    record.notes.clear();
+  }
+  for (const auto& [key, note] : notes_) {
+    records_[note.cluster].notes.push_back(note);
+  }
+}
+
+// A record that has nothing to store is deleted.
+Command RecordKeeper::command_for(const ClusterId& cluster, const ClusterRecord& record) const {
+  return SaveClusterRecord{cluster, record.is_worth_storing() ? encode(record, context_.store.restoration()) : ""};
+}
+
+// After a failure the stored record is unknown, so it is written again.
+RecordKeeper::Done RecordKeeper::write(ClusterRecords records) {
+  std::vector<Command> commands;
+  for (const auto& [cluster, record] : records) {
+    commands.push_back(command_for(cluster, record));
+    writing_.insert(cluster);
+  }
+  if (commands.empty()) {
+    co_return Result<void>();
+  }
+  const auto end_write = net::on_release([&] {
+    std::erase_if(writing_, [&](const ClusterId& each) { return records.contains(each); });
+    written_.cancel();
+  });
+  const auto saved = co_await context_.store.apply(std::move(commands));
+  for (auto& [cluster, record] : records) {
+    auto& stored = stored_[cluster];
+    if (saved && record.has_settings() && describe_wanted(stored) != describe_wanted(record)) {
+      context_.log.info({.instance = record.master.to_string()}, "a successor of {} will get {}", record.master,
+                        describe_wanted(record));
+    }
+    stored = saved ? std::move(record) : ClusterRecord();
+    if (saved && !stored.is_worth_storing()) {
+      stored_.erase(cluster);
+    }
+  }
+  co_return saved ? Result<void>() : saved.error();
+}
+
+// The first records of a large fleet are spread over several calls.
+RecordKeeper::Done RecordKeeper::save() {
+  constexpr std::size_t most_first_records = 200;
+  file_notes();
+  ClusterRecords changed;
+  for (const auto& [cluster, record] : records_) {
+    const auto before = stored_.find(cluster);
+    const bool is_urgent = record.has_settings() || !record.notes.empty();
+    if (record.is_worth_storing() &&
+        (before == stored_.end() ? is_urgent || changed.size() < most_first_records : before->second != record)) {
+      changed.emplace(cluster, record);
+    }
+  }
+  for (const auto& [cluster, record] : stored_) {
+    if (const auto now = records_.find(cluster); now == records_.end() || !now->second.is_worth_storing()) {
+      changed.try_emplace(cluster);
+    }
+  }
+  std::erase_if(changed, [this](const auto& each) { return writing_.contains(each.first); });
+  const auto saved = co_await write(std::move(changed));
+  co_return saved;
+}
+
+RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
+  while (writing_.contains(cluster)) {
+    co_await wait_on(written_);
+  }
+  ClusterRecords changed;
+  if (const auto before = stored_.find(cluster); before == stored_.end() || before->second != records_[cluster]) {
+    changed.emplace(cluster, records_[cluster]);
+  }
+  const auto saved = co_await write(std::move(changed));
+  co_return saved;
+}
+
+Command RecordKeeper::save_command(const ClusterId& cluster) {
+  file_notes();
+  stored_[cluster].since = Time::max();  // the proposal may fail, so the next save() must find a difference
+  return command_for(cluster, records_[cluster]);
+}
+
+asio::awaitable<void> RecordKeeper::save_later(std::shared_ptr<RecordKeeper> self, ClusterId cluster) {
+  [[maybe_unused]] const auto saved = co_await self->save(std::move(cluster));
+}
+
+RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(MemberNote&)> change) {
+  const bool is_loaded = co_await load();
+  const auto topology = context_.discovery.topology();
+  const auto index = topology->find(server);
+  if (!is_loaded || !index) {
+    co_return make_error(Errc::busy, is_loaded ? format("{} has been forgotten", server) : "the state cannot be read");
+  }
+  const MemberNote empty{server, topology->cluster_of(topology->node(*index)).id};
+  auto& note = notes_.try_emplace(server, empty).first->second;
+  change(note);
+  auto cluster = note.cluster;
+  file_notes();
+  const auto saved = co_await save(std::move(cluster));
+  co_return saved;
+}
+
+// ---- The write terms ------------------------------------------------------------------------------------------------
+
+// During a promotion the topology splits the cluster, and the parts get other ids.
+const ClusterRecords::value_type* RecordKeeper::record_with_writer(const InstanceKey& member) const {
+  const auto topology = context_.discovery.topology();
+  const auto index = topology->find(member);
+  const auto own = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
+  const auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
+  const auto is_busy = [this](const ClusterId& id) { return context_.activities.has_work(id); };
+  for (const auto& each : records_) {
+    const auto& [cluster, record] = each;
+    if (record.has_term() && (record.last_writer() == member || std::ranges::binary_search(record.members, member)) &&
+        (best == nullptr || (is_busy(cluster) && !is_busy(best->first)))) {
+      best = &each;
+    }
+  }
+  return best;
+}
+
+const ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
+  const auto* const found = record_with_writer(member);
+  return found != nullptr && found->second.has_term() ? found : nullptr;
+}
+
+std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member) const {
+  const auto* const found = record_with_term(member);
+  return found == nullptr ? std::nullopt : std::optional(found->second.term());
+}
+
+// The replicas that a successor already has acknowledge without being moved. Those that do not answer are left out if
+// the others explain all its clients.
+void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
+  const auto topology = context_.discovery.topology();
+  const auto index = topology->find(open.writer);
+  if (!index || !open.instance) {
+    return;
+  }
+  std::vector<ServerState> unreachable;
+  for (const auto replica : topology->node(*index).replicas) {
+    const auto& node = topology->node(replica);
+    const auto& check = node.observation->check;
+    const bool may_run = check.last_check_valid || check.last_checked == SystemTime();
+    if (node.key() != open.revoked && std::ranges::count(open.replicas, node.key(), &ServerState::key) == 0) {
+      (may_run ? open.replicas : unreachable).push_back(recovery::observed_state(*node.instance()));
+    }
+  }
+  const auto is_client = [writer = recovery::observed_state(*open.instance)](const ServerState& replica) {
+    return replica.semi_sync.replica_status && recovery::receives_from(replica, writer);
+  };
+  const auto has_unexplained_client = [&] {
+    return std::ranges::count_if(open.replicas, is_client) < open.role.master_clients;
+  };
+  if (has_unexplained_client()) {
+    std::ranges::move(unreachable, std::back_inserter(open.replicas));
+  }
+  // An interrupted takeover may have attached the old master since its last probe.
+  if (const auto old = last_probe(open.revoked);
+      old && has_unexplained_client() && (!open.is_forced || context_.monitor.is_dead(open.revoked))) {
+    open.replicas.emplace_back(recovery::observed_state(*old)).semi_sync.replica_enabled = true;
+  }
+}
+
+// Such a cluster prefers a writer to waiting, also for the store.
+RecordKeeper::Done RecordKeeper::store_writer(ClusterId cluster, recovery::TermEvent event) {
+  if (records_[cluster].change_weak_term(event)) {
+    [[maybe_unused]] const auto saved = co_await save(std::move(cluster));
+  }
+  co_return Result<void>();
+}
+
+RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent event) {
+  const auto* const found = record_with_writer(member);
+  if (found == nullptr) {
+    co_return Result<void>();
+  }
+  const auto cluster = found->first;
+  auto& record = records_[cluster];
+  if (!record.has_term()) {
+    const auto stored = co_await store_writer(cluster, std::move(event));
+    co_return stored;
+  }
+  auto* const open = std::get_if<recovery::term::Open>(&event);
+  const bool is_reopening = open != nullptr && open->writer == record.last_writer();
+  if (open != nullptr) {
+    open->instance = last_probe(open->writer);
+  }
+  if (open != nullptr && !is_reopening) {
+    add_own_replicas(*open);
+  }
+  if (auto changed = record.change_term(event); !changed) {
+    co_return changed;
+  }
+  const auto* const admit = std::get_if<recovery::term::Admit>(&event);
+  if (admit != nullptr) {
+    admitted_at_[admit->replica.key] = operations::Clock::now();
+  }
+  if (is_reopening && context_.store_topology) {  // it identifies the master's new process
+    co_await context_.store_topology();
+  }
+  auto saved = co_await save(cluster);
+  if (!saved && context_.store.leads()) {  // only the answer may have been lost
+    saved = co_await save(cluster);
+  }
+  co_return saved ? saved : make_error(Errc::busy, "the write term cannot be stored: " + saved.error().message());
+}
+
+// If the replica fails before its next probe, the next term must still know whose replica it is.
+void RecordKeeper::record_move(const ServerState& replica) const {
+  const auto seen = last_probe(replica.key);
+  if (!seen || seen->channels.size() != 1 || replica.channels.size() != 1) {
+    return;
+  }
+  const auto source = last_probe(replica.channels.front().source);
+  if (source && source != last_probe(seen->channels.front().source) && is_started(replica.channels.front().io_thread)) {
+    context_.discovery.amend(replica.key, [&](Instance& instance) {
+      instance.channels = replica.channels;
+      instance.channels.front().source = source->key;
+    });
+  }
+}
+
+void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topology,
+                                  std::span<const ServerState* const> servers) {
+  std::set<ClusterId> changed;
+  for (const auto* server : servers) {
+    // Its gtid_slave_pos has changed, and it may be the master again before any probe has seen it as a replica.
+    if (const auto note = notes_.find(server->key); note != notes_.end() && note->second.data_mark &&
+                                                    !note->second.data_mark->has_source && !server->channels.empty()) {
+      auto& mark = note->second.data_mark;
+      mark->has_source = true;
+      mark = is_same_start(mark->process, server->started) ? mark : std::nullopt;
+      changed.insert(note->second.cluster);
+      file_notes();
+    }
+    const auto index = topology->find(server->key);
+    const auto found = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
+    if (found == records_.end() || !found->second.has_term()) {
+      continue;
+    }
+    record_move(*server);
+    auto& record = found->second;
+    const auto is_from_other = [&](const ReplicationChannel& channel) {
+      const auto source = last_probe(channel.source);
+      return channel.source.is_detached() || (source && source->key != record.last_writer());
+    };
+    const bool has_departed =
+        record.holders.is_in_baseline(server->key) && std::ranges::all_of(server->channels, is_from_other);
+    if (has_departed != record.has_departed(server->key)) {
+      std::erase(record.departed, server->key);
+      if (has_departed) {
+        record.departed.push_back(server->key);
+      }
+      changed.insert(found->first);
+    }
+    if (record.observe(recovery::term::RelayLogRead{last_probe(record.last_writer()), *server})) {
+      auto& time = (*context_.operated_at)[server->key];
+      time = std::max(time, std::chrono::system_clock::now());
+      changed.insert(found->first);
+    }
+  }
+  for (const auto& cluster : changed) {
+    context_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), cluster));
+  }
+}
+
+void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
+  if (const auto* const found = record_with_term(replica.key);
+      found != nullptr && found->second.last_writer() != replica.key) {
+    records_[found->first].end_interruption(replica.key);
+    records_[found->first].interrupted.push_back(replica);
+    auto& time = (*context_.operated_at)[replica.key];
+    time = std::max(time, std::chrono::system_clock::now());
+    context_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
+  }
+}
+
+void RecordKeeper::end_interruption(const InstanceKey& replica) {
+  if (const auto* const found = record_with_term(replica);
+      found != nullptr && records_[found->first].end_interruption(replica)) {
+    context_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
+  }
+}
+
+bool RecordKeeper::is_interrupted(const InstanceKey& replica) const {
+  const auto* const found = record_with_term(replica);
+  return found != nullptr && std::ranges::count(found->second.interrupted, replica, &ReplicaProcess::key) > 0;
+}
+
+// A receiver is about to connect if an operation has just started it, its source has just returned, or a repair will
+// start it.
+std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server) const {
+  constexpr std::chrono::seconds time_to_connect{5};
+  const auto view = context_.view();
+  const auto* const source = view.find(server);
+  if (source == nullptr || source->instance() == nullptr) {
+    return {};
+  }
+  const auto returned = returned_at_.find(server);
+  const bool has_just_returned =
+      context_.monitor.is_dead(server) ||
+      (returned != returned_at_.end() && operations::Clock::now() - returned->second < time_to_connect);
+  const auto will_receive = [&](const Instance& replica) {
+    const auto* const channel = replica.primary_channel();
+    const bool is_new = has_just_returned || view.was_operated_since(replica.key, view.now - time_to_connect);
+    return is_replicating(replica) || is_interrupted(replica.key) ||
+           (is_new && channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread));
+  };
+  std::vector<recovery::PossibleAcker> possible;
+  for (const auto replica : source->replicas) {
+    const auto& node = view.topology->node(replica);
+    if (node.observation->check.last_check_valid && !node.is_co_master && will_receive(*node.instance()) &&
+        may_enlist(node.key()) && !context_.is_silent(node.key())) {
+      possible.push_back({node.observation->instance});
+    }
+  }
+  return recovery::choose_ackers(possible, *source->instance(), possible.size());
+}
+
+bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {
+  const auto found = admitted_at_.find(replica);
+  return found != admitted_at_.end() && found->second >= time;
+}
+
+bool RecordKeeper::is_deposed(const InstanceKey& server) const {
+  const auto& deposed = note_on(notes_, server).deposed;
+  return deposed && !deposed->is_settled && record_with_term(deposed->successor) != nullptr;
+}
+
+bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
+  const auto* const found = record_with_term(replica);
+  const auto server = last_probe(replica);
+  return found != nullptr && server != nullptr && !found->second.excludes(replica) && !note_on(notes_, replica).drain &&
+         (server->semi_sync.priority > 0 || context_.policy.probe->of(replica).queries.semi_sync_priority.empty());
+}
+
+std::optional<std::chrono::sys_seconds> RecordKeeper::unflushed_process(const InstanceKey& server) const {
+  return note_on(notes_, server).unflushed_process;
+}
+
+std::optional<recovery::DataMark> RecordKeeper::data_mark(const InstanceKey& server) const {
+  return note_on(notes_, server).data_mark;
+}
+
+std::shared_ptr<const Instance> RecordKeeper::last_probe(const InstanceKey& server) const {
+  const auto seen = context_.discovery.observation(context_.discovery.resolved(server));
+  return seen ? seen->instance : nullptr;
+}
+
+}  // namespace topology::supervisor
