@@ -230,8 +230,7 @@ asio::awaitable<bool> OldMasterWatch::fence(ServerControl& control) {
     co_return false;
   }
   if (!fenced->trouble.empty()) {
-    context_.log.warning({.instance = name}, "not all clients of {} have lost their sessions: {}", name,
-                         fenced->trouble);
+    context_.log.warning({.instance = name}, "cannot end all client sessions on {}: {}", name, fenced->trouble);
   }
   context_.log.warning({.instance = name}, "old master {} answers and is read-only now; {} client sessions were ended",
                        name, fenced->ended_sessions);
@@ -398,7 +397,7 @@ asio::awaitable<void> OldMasterWatch::settle(Settlement settlement, std::string 
   if (settlement == Settlement::rejoined) {
     context_.log.info({.instance = master_.key.to_string()}, "{}", message);
   } else {
-    context_.log.warning({.instance = master_.key.to_string()}, "{}; it is left alone from now on", message);
+    context_.log.warning({.instance = master_.key.to_string()}, "{}; it is no longer watched", message);
   }
 }
 

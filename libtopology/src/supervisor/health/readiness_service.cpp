@@ -222,7 +222,7 @@ asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, 
   const auto servers = selection.servers();
   const auto found = co_await self->ask_and_judge(std::move(selection), settings);
   if (!found) {
-    self->context_.log.warning({}, "whether the clusters could fail over is not known: {}", found.error().message());
+    self->context_.log.warning({}, "cannot check whether the clusters can fail over: {}", found.error().message());
     self->next_check_ = steady_clock::now() + retry_interval;
     co_return;
   }

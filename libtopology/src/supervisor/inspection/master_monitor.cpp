@@ -143,9 +143,8 @@ DetectionEvents MasterMonitor::events() {
   };
   events.on_undecided = [this](const MasterJudged& master) {
     if (listener_) {
-      Log(log_).warning({.instance = master.key.to_string()},
-                        "{} does not answer as it should, and is not replaced: {}", master.key.to_string(),
-                        master.judgement.reason);
+      Log(log_).warning({.instance = master.key.to_string()}, "{} fails its checks, but is not replaced: {}",
+                        master.key.to_string(), master.judgement.reason);
     }
     judged(master.key, master.judgement);
   };

@@ -84,7 +84,7 @@ asio::awaitable<void> ActiveRecoveries::load_history() {
   }
   const auto history = co_await context_.store.ask(read_unfinished_recoveries);
   if (!history) {
-    context_.log.warning({}, "nothing is recovered yet: earlier recoveries cannot be read: {}",
+    context_.log.warning({}, "recoveries are postponed, because the recovery history cannot be read: {}",
                          history.error().message());
     co_return;
   }
