@@ -45,7 +45,7 @@ recovery::Rank rank_of(Operation& operation, const Server& server, const Server&
                 .empty();
   };
   const auto contender = described(operation, server);
-  recovery::Candidate candidate;
+  recovery::AssessedCandidate candidate;
   candidate.contender = &contender;
   candidate.backlog = recovery::count_missing(server.state.received, server.state.executed);
   candidate.lost_followers = static_cast<std::size_t>(std::ranges::count_if(replicas, cannot_follow));

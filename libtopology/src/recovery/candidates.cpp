@@ -32,7 +32,8 @@ bool only_ackers_count(const Situation& situation, std::span<const Contender> al
 }
 
 // Others read its binary log, so it must apply first. That is waited for unless nothing acknowledged is at stake.
-TransactionSet served_by(const Candidate& candidate, const TransactionSet& executed, const Situation& situation) {
+TransactionSet served_by(const AssessedCandidate& candidate, const TransactionSet& executed,
+                         const Situation& situation) {
   const auto& state = candidate.contender->state;
   if (!state.log_bin || !state.log_replica_updates || state.version.is_binlog_server()) {
     return {};
@@ -41,7 +42,7 @@ TransactionSet served_by(const Candidate& candidate, const TransactionSet& execu
   return is_worth_waiting ? candidate.has : executed;
 }
 
-void read_sets(Candidate& candidate, const Situation& situation) {
+void read_sets(AssessedCandidate& candidate, const Situation& situation) {
   const auto& contender = *candidate.contender;
   const auto& lost = situation.lost;
   const auto executed = situation.history.part_of(contender.state.executed, contender);

@@ -12,7 +12,7 @@
 namespace topology::recovery {
 
 // Refers to its contender. The sets are the part of the lost master's history (MasterHistory::part_of).
-struct Candidate {
+struct AssessedCandidate {
   const Contender* contender = nullptr;
   Assessment assessment;
   TransactionSet received;             // all that it received, even if it cannot be applied
@@ -29,8 +29,8 @@ struct Candidate {
 };
 
 struct Candidates {
-  std::vector<Candidate> all;  // one for each contender, by key
-  TransactionSet seen;         // on the master, or received from it by any of them
+  std::vector<AssessedCandidate> all;  // one for each contender, by key
+  TransactionSet seen;                 // on the master, or received from it by any of them
 };
 
 [[nodiscard]] Candidates make_candidates(const LostMaster& lost, std::span<const Contender> contenders,

@@ -13,7 +13,7 @@
 namespace topology::recovery {
 namespace {
 
-using Field = std::vector<const Candidate*>;
+using Field = std::vector<const AssessedCandidate*>;
 
 // Empty when the wanted server is not among them.
 Field field_of(const Candidates& candidates, const ChoicePolicy& policy) {
@@ -24,7 +24,7 @@ Field field_of(const Candidates& candidates, const ChoicePolicy& policy) {
     }
   }
   const auto& wanted = wanted_by(policy);
-  return !wanted || std::ranges::count(field, *wanted, &Candidate::key) > 0 ? field : Field();
+  return !wanted || std::ranges::count(field, *wanted, &AssessedCandidate::key) > 0 ? field : Field();
 }
 
 // Why there is nobody to choose from.
@@ -71,7 +71,7 @@ class Verdicts {
         wanted_(wanted_by(policy)),
         ranking_(lost, policy, selection.complete) {}
 
-  [[nodiscard]] InstanceVerdict of(const Candidate& candidate, bool is_refused) const {
+  [[nodiscard]] InstanceVerdict of(const AssessedCandidate& candidate, bool is_refused) const {
     const auto& [standing, reason, option] = candidate.assessment;
     InstanceVerdict verdict{.key = candidate.key(), .verdict = Verdict::eligible, .reason = reason};
     const auto* successor = selection_.successor;
@@ -94,7 +94,7 @@ class Verdicts {
   }
 
  private:
-  [[nodiscard]] std::string describe_lack(const Candidate& candidate) const {
+  [[nodiscard]] std::string describe_lack(const AssessedCandidate& candidate) const {
     return candidate.has.contains(candidates_.seen)
                ? "has every transaction that is known"
                : "lacks " + describe_missing(candidates_.seen, candidate.has) + " of those that are known";

@@ -27,7 +27,7 @@ bool keeps_up(const ReplicationChannel* channel) {
 }
 
 // MariaDB shows no lag once the receiver has lost its source (seen on 10.11), so the last probe counts then.
-std::chrono::seconds lag_of(const Candidate& candidate, const ReplicationChannel* channel) {
+std::chrono::seconds lag_of(const AssessedCandidate& candidate, const ReplicationChannel* channel) {
   constexpr std::chrono::seconds none{0};
   const auto probed = candidate.backlog > 0 ? candidate.contender->lag.value_or(none) : none;
   const bool has_work = channel != nullptr && (candidate.backlog > 0 || channel->is_replicating());
@@ -37,7 +37,7 @@ std::chrono::seconds lag_of(const Candidate& candidate, const ReplicationChannel
 
 }  // namespace
 
-Rank Ranking::rank(const Candidate& candidate) const {
+Rank Ranking::rank(const AssessedCandidate& candidate) const {
   const auto& own = attributes_of(candidate.contender->instance.get());
   const auto& masters = attributes_of(lost_.instance.get());
   const auto& state = candidate.contender->state;
@@ -62,7 +62,7 @@ Rank Ranking::rank(const Candidate& candidate) const {
           .key = candidate.key()};
 }
 
-std::string Ranking::explain(const Candidate& worse, const Candidate& better) const {
+std::string Ranking::explain(const AssessedCandidate& worse, const AssessedCandidate& better) const {
   const auto low = rank(worse);
   const auto high = rank(better);
   const auto name = better.key().to_string();

@@ -41,9 +41,9 @@ class Ranking {
   Ranking(const LostMaster& lost, const ChoicePolicy& policy, const TransactionSet& complete)
       : lost_(lost), policy_(policy), complete_(complete) {}
 
-  [[nodiscard]] Rank rank(const Candidate& candidate) const;
+  [[nodiscard]] Rank rank(const AssessedCandidate& candidate) const;
   // What the better one has before the other.
-  [[nodiscard]] std::string explain(const Candidate& worse, const Candidate& better) const;
+  [[nodiscard]] std::string explain(const AssessedCandidate& worse, const AssessedCandidate& better) const;
 
  private:
   const LostMaster& lost_;

@@ -13,10 +13,10 @@
 namespace topology::recovery {
 namespace {
 
-using Field = std::span<const Candidate* const>;
+using Field = std::span<const AssessedCandidate* const>;
 
 // One that has all that any other one has, if there is one.
-const Candidate& most_complete(Field field) {
+const AssessedCandidate& most_complete(Field field) {
   const auto* best = field.front();
   for (const auto* candidate : field) {
     if (!best->has.contains(candidate->has) && candidate->has.contains(best->has)) {
@@ -27,35 +27,36 @@ const Candidate& most_complete(Field field) {
 }
 
 // "" when nobody has what the best one lacks.
-std::string find_divergence(Field field, const Candidate& best) {
+std::string find_divergence(Field field, const AssessedCandidate& best) {
   const auto found = std::find_if(field.begin(), field.end(),
-                                  [&best](const Candidate* other) { return !best.has.contains(other->has); });
+                                  [&best](const AssessedCandidate* other) { return !best.has.contains(other->has); });
   if (found == field.end()) {
     return "";
   }
   const auto& [first, second] = std::minmax(
-      best, **found, [](const Candidate& left, const Candidate& right) { return left.key() < right.key(); });
+      best, **found,
+      [](const AssessedCandidate& left, const AssessedCandidate& right) { return left.key() < right.key(); });
   return first.key().to_string() + " and " + second.key().to_string() + " have diverged: " + first.key().to_string() +
          " lacks " + describe_missing(second.has, first.has) + ", " + second.key().to_string() + " lacks " +
          describe_missing(first.has, second.has) +
          "; request one of them with --accept-data-loss to give up what only the other one has";
 }
 
-bool can_catch_up(const Candidate& replica, const Candidate& source, const LostMaster& lost) {
+bool can_catch_up(const AssessedCandidate& replica, const AssessedCandidate& source, const LostMaster& lost) {
   return !replica.has.contains(source.serves) && source.serves.contains(replica.has) &&
          replica.contender->state.received.contains(source.foreign) &&
          can_fetch_from(*replica.contender, *source.contender, lost);
 }
 
 // The one that can give it most, and soonest; null when nobody can give it anything.
-const Candidate* best_source(const Candidate& replica, const Candidates& candidates, const LostMaster& lost,
-                             const Ranking& ranking) {
-  const auto order = [&](const Candidate& source) {
+const AssessedCandidate* best_source(const AssessedCandidate& replica, const Candidates& candidates,
+                                     const LostMaster& lost, const Ranking& ranking) {
+  const auto order = [&](const AssessedCandidate& source) {
     const auto rank = ranking.rank(source);
     return std::tuple(~count_missing(source.serves, replica.has), rank.is_blocked, rank.lag, rank.is_slow,
                       rank.standing, rank.backlog);
   };
-  const Candidate* best = nullptr;
+  const AssessedCandidate* best = nullptr;
   for (const auto& source : candidates.all) {
     if (can_catch_up(replica, source, lost) && (best == nullptr || order(source) < order(*best))) {
       best = &source;

@@ -9,10 +9,10 @@
 namespace topology::recovery {
 
 struct Selection {
-  const Candidate* successor = nullptr;  // null when there is a refusal
-  const Candidate* source = nullptr;     // who has what the successor lacks; null when it lacks nothing
-  TransactionSet complete;               // what the best of the field has
-  TransactionSet result;                 // what the successor will have
+  const AssessedCandidate* successor = nullptr;  // null when there is a refusal
+  const AssessedCandidate* source = nullptr;     // who has what the successor lacks; null when it lacks nothing
+  TransactionSet complete;                       // what the best of the field has
+  TransactionSet result;                         // what the successor will have
   std::string refusal;
 };
 
@@ -21,7 +21,7 @@ struct Selection {
 
 // Preconditions: the field has no excluded candidate, is sorted by key and not empty, and has the wanted server if the
 // policy names one.
-[[nodiscard]] Selection select_successor(std::span<const Candidate* const> field, const Candidates& candidates,
+[[nodiscard]] Selection select_successor(std::span<const AssessedCandidate* const> field, const Candidates& candidates,
                                          const LostMaster& lost, const ChoicePolicy& policy);
 
 }  // namespace topology::recovery

@@ -1,21 +1,30 @@
 # The steps of a recovery on real servers: a part of topology::recovery.
 target_sources(topology_recovery PRIVATE
+  catch_up.cpp
+  failover.cpp
+  fence.cpp
   followers.cpp
+  freeze.cpp
+  hand_over.cpp
   intermediate_master_recovery.cpp
+  liveness_check.cpp
   living_master.cpp
   master_recovery.cpp
+  preparation.cpp
   progress.cpp
   promotion.cpp
   read_only_master.cpp
   recovery_context.cpp
   remaining_receivers.cpp
+  replica_connection.cpp
   replica_role.cpp
-  replica_session.cpp
   replica_sessions.cpp
   replica_threads.cpp
   replica_waits.cpp
   rescue.cpp
-  succession.cpp
+  resumed_promotion.cpp
+  successor_search.cpp
+  successor_semi_sync.cpp
   trial_login.cpp
   unread_replicas.cpp)
 target_sources(topology_recovery PUBLIC FILE_SET HEADERS FILES

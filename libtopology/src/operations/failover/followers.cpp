@@ -1,8 +1,13 @@
-// The part of a succession that moves the other replicas below the successor.
+// Moves a replica of the old master below the new one.
+//
+// A change of the source deletes the relay log. So a replica is moved only if the new master has everything that the
+// replica has received, and can send whatever it has not applied. Any other replica is reported as lost, and keeps its
+// data for an operator.
+#include <chrono>
 #include <utility>
 
 #include "engine/write_terms.hpp"
-#include "operations/failover/succession.hpp"
+#include "operations/failover/promotion.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
 #include "recovery/transactions.hpp"
@@ -22,148 +27,147 @@ bool has_failed_on_discarded_transaction(const ServerState& replica, const Repli
          unapplied == count_missing(replica.received, replica.executed.united(of_successor));
 }
 
-}  // namespace
-
-bool Succession::can_continue(const TransactionSet& position) const {
-  return find_gap_in_log(promoted_.state, position).empty();
+// Whether one of the two servers is a MySQL without gtid_mode=ON.
+bool follows_by_position(const NewMaster& master, const ReplicaSession& replica) {
+  return lacks_gtids(replica.candidate()) || lacks_gtids(master.as_replica);
 }
 
-TransactionSet Succession::missing_from(const TransactionSet& set, const ReplicaSession& replica) const {
-  const auto all = replicas_.contenders();
-  const auto readable = readable_among(all);
-  const auto history = MasterHistory::make(lost_, readable);
-  const auto present = has_.united(history->part_of(has_, successor_->contender()));
-  return history->held_part_of(set, replica.contender()).subtracted(present);
-}
-
-// Own writes of a replica, and what it has from other sources, are no obstacle.
-std::string Succession::obstacle_to(const ReplicaSession& replica) const {
-  const auto& state = replica.contender().state;
-  // The move deletes the relay log of an applier that has failed. Only a semi-sync replica for the successor is worth
-  // that.
-  const auto* const channel = replica.channel();
-  const bool gives_up_relay_log = policy_.accept_any_loss && declared_durability_ == Durability::wait &&
-                                  channel != nullptr && !is_started(channel->sql_thread) &&
-                                  channel->last_sql_errno != 0;
-  const auto own = missing_from(gives_up_relay_log ? state.executed : state.received, replica);
-  const auto successor = successor_->key().to_string();
-  if (!own.empty()) {
-    return "has transactions that " + successor + " lacks: " + own.to_string();
-  }
-  if (has_uncounted_relay_log(state, lost_) && !why_cannot_apply(replica.contender(), lost_).empty()) {
-    return "its relay log may hold transactions that " + successor + " lacks";
-  }
-  if (!follows_by_position(replica)) {
-    return why_cannot_follow(replica.contender(), promoted_, lost_);
-  }
-  return first_veto(
-      safety::may_replicate(replica.contender(), promoted_,
-                            {.role = safety::SourceRole::future_master, .former_source = lost_.instance.get()}));
-}
-
-bool Succession::follows_by_position(const ReplicaSession& replica) const {
-  return lacks_gtids(replica.contender()) || lacks_gtids(promoted_);
-}
-
-// After an interruption the successor may have taken writes before start_ was read.
-asio::awaitable<Result<BinlogCoordinates>> Succession::find_position(ReplicaSession& replica) {
-  const auto successor = successor_->key().to_string();
+// Lets such a replica apply its relay log, and finds where the new master's binary log continues from there.
+asio::awaitable<Result<BinlogCoordinates>> find_position(Failover& failover, const NewMaster& master,
+                                                         ReplicaSession& replica) {
+  const auto successor = master.replica->key().to_string();
   if (!replica.is_applying()) {
     co_return make_error(Errc::unsupported,
                          "it is stopped or delayed, and has no GTIDs by which to follow " + successor);
   }
-  const auto applied = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+  const auto applied = co_await replica.waits.apply_received(OnStall::give_way);
   if (!applied) {
     co_return applied.error();
   }
-  const auto end_of = [this](const Contender& server) {
-    const auto* channel = source_channel(server.state, lost_);
-    const bool is_final =
-        channel != nullptr && is_from(*channel, lost_) && channel->exec_coordinates == channel->read_coordinates;
-    return is_final ? channel->exec_coordinates : BinlogCoordinates();
+  const auto end_of = [&](const Candidate& server) {
+    const auto* channel = source_channel(server.state, failover.lost);
+    const bool has_ended = channel != nullptr && is_from(*channel, failover.lost) &&
+                           channel->exec_coordinates == channel->read_coordinates;
+    return has_ended ? channel->exec_coordinates : BinlogCoordinates();
   };
-  const auto own = end_of(replica.contender());
-  if (!is_resumed_ && !start_.empty() && !own.empty() && own == end_of(promoted_)) {
-    co_return start_;
+  const auto own = end_of(replica.candidate());
+  // After an interruption, the new master may have taken writes before its start was read.
+  if (failover.interrupted.promoted.empty() && !master.start.empty() && !own.empty() &&
+      own == end_of(master.as_replica)) {
+    co_return master.start;
   }
-  if (!options_.pseudo_gtid.is_marker || !promoted_.state.log_replica_updates) {
+  if (!failover.options.pseudo_gtid.is_marker || !master.as_replica.state.log_replica_updates) {
     co_return make_error(Errc::unsupported, "it is not at exactly the position of " + successor +
                                                 ", and neither GTID nor Pseudo-GTID can tell where to continue");
   }
-  const auto matched = co_await replica.match(successor_->key());
+  const auto matched = co_await replica.role.match(master.replica->key());
   co_return matched;
 }
 
-asio::awaitable<void> Succession::repoint(ReplicaSession& replica) {
+// The replica has been reported as lost. It must not follow the old master if that returns.
+asio::awaitable<void> detach_lost_replica(Failover& failover, const InstanceKey& successor, ReplicaSession& replica,
+                                          steady_clock::time_point begun) {
+  const auto* channel = replica.channel();
+  const bool names_old_master = replica.is_usable() && channel != nullptr && !replica.names_source(successor);
+  if (failover.options.lost_replicas != LostReplicas::detach || !names_old_master ||
+      !(channel->auto_position || channel->uses_mariadb_gtid())) {
+    co_return;  // without GTIDs it would lose its position
+  }
+  const auto detached = co_await replica.role.detach();
+  if (detached) {
+    failover.context.done(Step::repoint, begun, replica.key(), "is detached: it will not follow the old master");
+  } else {
+    failover.context.failed(Step::repoint, begun, replica.key(), "is not detached: " + detached.error().message());
+  }
+}
+
+}  // namespace
+
+// A replica's own writes, and what it has from other sources, do not prevent the move.
+std::string why_cannot_repoint(const Failover& failover, const NewMaster& master, const ReplicaSession& replica) {
+  const auto& lost = failover.lost;
+  const auto& state = replica.candidate().state;
+  // The move deletes the relay log of an applier that has failed. Only a semi-sync replica for the successor is worth
+  // that.
+  const auto* const channel = replica.channel();
+  const bool gives_up_relay_log = failover.policy.accept_any_loss &&
+                                  failover.failure.lost.durability == Durability::wait && channel != nullptr &&
+                                  !is_started(channel->sql_thread) && channel->last_sql_errno != 0;
+  const auto own = master.lacks(gives_up_relay_log ? state.executed : state.received, replica, failover);
+  const auto successor = master.replica->key().to_string();
+  if (!own.empty()) {
+    return "has transactions that " + successor + " lacks: " + own.to_string();
+  }
+  if (has_uncounted_relay_log(state, lost) && !why_cannot_apply(replica.candidate(), lost).empty()) {
+    return "its relay log may hold transactions that " + successor + " lacks";
+  }
+  if (!follows_by_position(master, replica)) {
+    return why_cannot_follow(replica.candidate(), master.as_replica, lost);
+  }
+  return first_veto(
+      safety::may_replicate(replica.candidate(), master.as_replica,
+                            {.role = safety::SourceRole::future_master, .former_source = lost.instance.get()}));
+}
+
+asio::awaitable<void> repoint_replica(Failover& failover, const NewMaster& master, ReplicaSession& replica) {
   const auto begun = steady_clock::now();
-  const auto successor = successor_->key();
-  const auto running = context_.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
+  const auto successor = master.replica->key();
+  const auto running =
+      failover.context.show_running(Step::repoint, replica.key(), "moving it below " + successor.to_string());
+  const auto report_lost = [&](std::string reason) {
+    failover.report.lost.push_back(replica.key());
+    failover.context.failed(Step::repoint, begun, replica.key(), std::move(reason));
+  };
   if (replica.accepts_no_connection()) {
     // Without a free descriptor, a change of the source would leave it unable to open its relay log.
-    replica.exclude(replica.contender().veto);
+    replica.exclude(replica.candidate().veto);
   }
   if (replica.is_usable() && !replica.is_frozen()) {
     co_await replica.refresh();  // what it had received was not final
   }
   const bool must_move = replica.is_usable() && !replica.names_source(successor);
-  auto obstacle = must_move ? obstacle_to(replica) : "";
-  auto moved = Result<void>();
+  auto blocker = must_move ? why_cannot_repoint(failover, master, replica) : "";
   std::optional<BinlogCoordinates> position;
-  if (replica.is_usable() && obstacle.empty() && follows_by_position(replica)) {
+  if (replica.is_usable() && blocker.empty() && follows_by_position(master, replica)) {
     auto found = Result<BinlogCoordinates>();
     if (must_move) {
-      found = co_await find_position(replica);
+      found = co_await find_position(failover, master, replica);
     }
     position = found ? *found : BinlogCoordinates();
-    obstacle = found ? "" : found.error().context;
+    blocker = found ? "" : found.error().context;
   }
   // The move deletes the relay log, except that of a running applier with auto-positioning.
-  if (must_move && obstacle.empty() && replica.is_applying() && !replica.channel()->auto_position &&
-      !can_continue(replica.contender().state.executed)) {
-    moved = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
-    obstacle =
-        moved ? "" : successor.to_string() + " does not have what it has yet to apply: " + moved.error().message();
+  if (must_move && blocker.empty() && replica.is_applying() && !replica.channel()->auto_position &&
+      !find_gap_in_log(master.as_replica.state, replica.candidate().state.executed).empty()) {
+    const auto applied = co_await replica.waits.apply_received(OnStall::give_way);
+    blocker =
+        applied ? "" : successor.to_string() + " does not have what it has yet to apply: " + applied.error().message();
   }
-  if (!obstacle.empty()) {
-    if (options_.write_terms && !replica.server().connect_options().model) {
-      options_.write_terms->end_interruption(replica.key());  // it stays stopped on purpose
+  if (!blocker.empty()) {
+    if (failover.options.write_terms && !replica.server().connect_options().model) {
+      failover.options.write_terms->end_interruption(replica.key());  // it stays stopped on purpose
     }
-    co_await lose(replica, begun, std::move(obstacle));
+    report_lost(std::move(blocker));
+    co_await detach_lost_replica(failover, successor, replica, begun);
     co_return;
   }
-  if (replica.is_usable() && is_listed(replica) && !replica.contender().state.semi_sync.replica_enabled) {
-    [[maybe_unused]] const auto enabled = co_await replica.enable_semi_sync_replica();  // it follows in any case
+  if (replica.is_usable() && is_listed(failover, master, replica) &&
+      !replica.candidate().state.semi_sync.replica_enabled) {
+    [[maybe_unused]] const auto enabled = co_await replica.role.enable_semi_sync_replica();  // it follows in any case
   }
-  if (must_move && has_failed_on_discarded_transaction(replica.contender().state, replica.channel(), has_)) {
-    replica.start_applier_when_moved();
+  if (must_move &&
+      has_failed_on_discarded_transaction(replica.candidate().state, replica.channel(), master.transactions)) {
+    replica.role.start_applier_when_moved();
   }
-  moved = co_await replica.follow(successor, std::move(position));
+  const auto moved = co_await replica.role.follow(successor, std::move(position));
   if (moved) {
-    replicas_.report_follower(replica, successor, begun);
-  } else if (moved.error().code == Errc::timeout || moved.error().code == Errc::connection_lost) {
-    // The server may still carry out the move. Statements to detach it would undo that, and prevent a later one.
-    report_.lost.push_back(replica.key());
-    context_.failed(Step::repoint, begun, replica.key(), moved.error().message());
-  } else {
-    auto reason = moved.error().message();
-    co_await lose(replica, begun, std::move(reason));
+    failover.replicas.report_follower(replica, successor, begun);
+    co_return;
   }
-}
-
-asio::awaitable<void> Succession::lose(ReplicaSession& replica, steady_clock::time_point begun, std::string reason) {
-  report_.lost.push_back(replica.key());
-  context_.failed(Step::repoint, begun, replica.key(), std::move(reason));
-  const auto* channel = replica.channel();
-  const bool names_lost_master = replica.is_usable() && channel != nullptr && !replica.names_source(successor_->key());
-  if (options_.lost_replicas != LostReplicas::detach || !names_lost_master ||
-      !(channel->auto_position || channel->uses_mariadb_gtid())) {
-    co_return;  // without GTIDs it would lose its position
-  }
-  const auto detached = co_await replica.detach();
-  if (detached) {
-    context_.done(Step::repoint, begun, replica.key(), "is detached: it will not follow the old master");
-  } else {
-    context_.failed(Step::repoint, begun, replica.key(), "is not detached: " + detached.error().message());
+  report_lost(moved.error().message());
+  // After a timeout the server may still carry out the move, which statements to detach it would undo.
+  if (moved.error().code != Errc::timeout && moved.error().code != Errc::connection_lost) {
+    co_await detach_lost_replica(failover, successor, replica, begun);
   }
 }
 

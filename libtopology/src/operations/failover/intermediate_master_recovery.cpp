@@ -25,12 +25,12 @@ namespace {
 
 using Task = asio::awaitable<void>;
 
-constexpr auto keep_waiting = ReplicaSession::OnStall::keep_waiting;
+constexpr auto keep_waiting = OnStall::keep_waiting;
 
 // The replicas that an interrupted recovery has moved look like siblings of the failed server by now.
 IntermediateMasterFailure without_moved_replicas(IntermediateMasterFailure failure) {
-  const auto key_of = [](const Contender& server) { return server.instance->key; };
-  std::erase_if(failure.servers, [&](const Contender& server) {
+  const auto key_of = [](const Candidate& server) { return server.instance->key; };
+  std::erase_if(failure.servers, [&](const Candidate& server) {
     return std::ranges::count(failure.replicas, key_of(server), key_of) > 0;
   });
   return failure;
@@ -143,7 +143,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::ask_hooks() {
 
 asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
   const auto begun = steady_clock::now();
-  const auto choices = choose_new_sources(failure_.lost, replicas_.contenders(), servers_.contenders());
+  const auto choices = choose_new_sources(failure_.lost, replicas_.candidates(), servers_.candidates());
   std::string moves;
   for (const auto& replica : replicas_.all()) {
     const auto given = replica->given_source();
@@ -155,7 +155,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
     if (!choice.source) {
       report_.lost.push_back(replica->key());
       context_.failed(Step::choose, begun, replica->key(), choice.refusal);
-      replica->thaw_later();
+      replica->threads.thaw_later();
       continue;
     }
     context_.done(Step::choose, begun, replica->key(), "goes to " + choice.source->to_string());
@@ -172,11 +172,11 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
 }
 
 NewSource IntermediateMasterRecovery::next_source(const Move& move) const {
-  auto servers = servers_.contenders();
-  std::erase_if(servers, [&move](const Contender& server) {
+  auto servers = servers_.candidates();
+  std::erase_if(servers, [&move](const Candidate& server) {
     return server.instance->key == move.source || std::ranges::count(move.failed_sources, server.instance->key) > 0;
   });
-  return choose_new_source(failure_.lost, move.replica->contender(), servers);
+  return choose_new_source(failure_.lost, move.replica->candidate(), servers);
 }
 
 // Gives the move the next best source; false when there is none.
@@ -198,8 +198,8 @@ asio::awaitable<void> IntermediateMasterRecovery::wait_for_source(ReplicaSession
   const auto running = context_.show_running(Step::apply, source.key(), "applying what its new replicas have");
   const bool is_replaceable = std::ranges::all_of(
       moves_, [&](const Move& each) { return each.source != source.key() || next_source(each).source.has_value(); });
-  const auto on_stall = is_replaceable ? ReplicaSession::OnStall::give_way : keep_waiting;
-  const auto applied = co_await source.wait_until_applied(std::move(transactions), on_stall);
+  const auto on_stall = is_replaceable ? OnStall::give_way : keep_waiting;
+  const auto applied = co_await source.waits.until_applied(std::move(transactions), on_stall);
   if (!applied && !is_replaceable) {
     context_.failed(Step::apply, begun, source.key(), applied.error().message());
   }
@@ -214,7 +214,7 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::match(Rep
   constexpr std::chrono::milliseconds retry_pause{200};
   const auto deadline = steady_clock::now() + options_.statement_timeout;
   for (;;) {
-    auto matched = co_await replica.match(source);
+    auto matched = co_await replica.role.match(source);
     if (matched || matched.error().code != Errc::timeout || steady_clock::now() >= deadline) {
       co_return matched;
     }
@@ -232,7 +232,7 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coor
   if (!replica.is_applying()) {
     co_return make_error(Errc::unsupported, "it is stopped or delayed, and has no GTIDs; move it with relocate");
   }
-  const auto applied = co_await replica.apply_received(keep_waiting);
+  const auto applied = co_await replica.waits.apply_received(keep_waiting);
   if (!applied) {
     co_return applied.error();
   }
@@ -247,17 +247,17 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coor
 // An applier that stands still, as under a backup lock, is waited for only if the new source lacks its relay log.
 asio::awaitable<Result<void>> IntermediateMasterRecovery::drain(Move& move) {
   auto& replica = *move.replica;
-  auto done = co_await replica.apply_received(ReplicaSession::OnStall::give_way);
+  auto done = co_await replica.waits.apply_received(OnStall::give_way);
   if (done || !replica.is_stalled() || replica.channel() == nullptr) {
     co_return done;
   }
   const auto& source = find_source(move.source)->server();
   const std::array holders{safety::LogHolder{source.state, transactions_of(source)}};
   if (replica.channel()->uses_gtid() &&
-      safety::may_delete_relay_log(replica.contender().state, *replica.channel(), holders).empty()) {
+      safety::may_delete_relay_log(replica.candidate().state, *replica.channel(), holders).empty()) {
     co_return Result<void>();
   }
-  done = co_await replica.apply_received(keep_waiting);
+  done = co_await replica.waits.apply_received(keep_waiting);
   co_return done;
 }
 
@@ -271,7 +271,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move, std::vector<M
                   : Result<void>(make_error(Errc::timeout, move.source.to_string() + " has not applied enough"));
   bool has_source_failed = !done;
   std::optional<BinlogCoordinates> coordinates;
-  if (done && (lacks_gtids(replica.contender()) || lacks_gtids(find_source(move.source)->contender()))) {
+  if (done && (lacks_gtids(replica.candidate()) || lacks_gtids(find_source(move.source)->candidate()))) {
     coordinates.emplace();  // a replica that an interrupted recovery has moved keeps its own
     if (!replica.names_source(move.source)) {
       const auto found = co_await find_coordinates(move);
@@ -283,7 +283,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move, std::vector<M
   }
   bool is_pending = false;  // the server may still carry the move out, which an undo would cut short
   if (done) {
-    done = co_await replica.follow(move.source, coordinates);
+    done = co_await replica.role.follow(move.source, coordinates);
     is_pending = !done && done.error().code == Errc::timeout;
     // Without GTIDs, the change has deleted the relay log that another match may need.
     has_source_failed = !done && !coordinates && replica.is_usable() && replica.names_source(move.source) &&
@@ -300,7 +300,7 @@ asio::awaitable<void> IntermediateMasterRecovery::move(Move& move, std::vector<M
   report_.lost.push_back(replica.key());
   context_.failed(Step::repoint, begun, replica.key(), done.error().message());
   if (replica.is_changed() && !is_pending) {
-    const auto thawed = co_await replica.thaw();
+    const auto thawed = co_await replica.threads.thaw();
     if (!thawed) {
       context_.failed(Step::thaw, begun, replica.key(), thawed.error().message());
     }
@@ -336,8 +336,8 @@ asio::awaitable<void> IntermediateMasterRecovery::move_all() {
   }
   co_await move_together(std::move(direct));
   for (auto* each : regrouped) {
-    if (!find_source(each->source)->is_following()) {
-      const auto choice = choose_new_source(failure_.lost, each->replica->contender(), servers_.contenders());
+    if (!find_source(each->source)->role.is_following()) {
+      const auto choice = choose_new_source(failure_.lost, each->replica->candidate(), servers_.candidates());
       *each = choice.source ? Move{each->replica, *choice.source, choice.needed} : *each;
     }
   }
@@ -382,7 +382,7 @@ asio::awaitable<RecoveryReport> IntermediateMasterRecovery::run() {
     co_await replicas_.thaw();
   }
   if (auto* const successor = find_source(report_.successor); successor != nullptr && successor->is_usable()) {
-    const auto position = co_await successor->log_position();
+    const auto position = co_await successor->role.log_position();
     report_.successor_coordinates = position.empty() ? "" : position.to_string();
   }
   co_await context_.finish();

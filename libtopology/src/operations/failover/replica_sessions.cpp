@@ -1,4 +1,4 @@
-// Nobody waits for another one.
+// Takes each step on all replicas in parallel, so that a slow replica delays no other.
 #include "operations/failover/replica_sessions.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace topology::recovery {
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
-ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Contender> replicas,
+ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Candidate> replicas,
                                  const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
     : lost_(lost), context_(context) {
   for (auto& replica : replicas) {
@@ -32,7 +32,7 @@ void ReplicaSessions::resume(const std::vector<JournalEntry>& journal) {
   }
 }
 
-void ReplicaSessions::renew(const std::function<void(Contender&)>& renew) {
+void ReplicaSessions::renew(const std::function<void(Candidate&)>& renew) {
   for (const auto& replica : all_) {
     replica->renew(renew);
   }
@@ -43,13 +43,13 @@ ReplicaSession* ReplicaSessions::find(const std::optional<InstanceKey>& key) con
   return found == all_.end() ? nullptr : found->get();
 }
 
-std::vector<Contender> ReplicaSessions::contenders() const {
-  std::vector<Contender> contenders;
-  contenders.reserve(all_.size());
+std::vector<Candidate> ReplicaSessions::candidates() const {
+  std::vector<Candidate> candidates;
+  candidates.reserve(all_.size());
   for (const auto& replica : all_) {
-    contenders.push_back(replica->contender());
+    candidates.push_back(replica->candidate());
   }
-  return contenders;
+  return candidates;
 }
 
 asio::awaitable<bool> ReplicaSessions::save_evidence(JournalEntry entry) {
@@ -82,7 +82,7 @@ const ReplicaSession* ReplicaSessions::other_master() const {
 
 bool ReplicaSessions::yield_to_other_master() {
   const auto* const other = other_master();
-  const auto is_promoted = [](const auto& each) { return each->is_being_promoted() && each->is_opened(); };
+  const auto is_promoted = [](const auto& each) { return each->is_being_promoted() && each->is_master(); };
   if (other == nullptr || std::ranges::any_of(all_, is_promoted)) {
     return false;
   }
@@ -138,15 +138,15 @@ asio::awaitable<void> ReplicaSessions::refresh() {
 }
 
 asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted) {
-  constexpr std::chrono::milliseconds look_interval{20};  // no server tells when something is received
+  constexpr std::chrono::milliseconds poll_interval{20};  // no server tells when something is received
   constexpr std::chrono::seconds stall_limit{2};
   const auto has_all = [&](const auto& replica) {
-    return replica->is_usable() && replica->contender().state.received.contains(wanted);
+    return replica->is_usable() && replica->candidate().state.received.contains(wanted);
   };
   std::map<InstanceKey, BinlogCoordinates> reached;
   auto progressed_at = steady_clock::now();
   while (std::ranges::none_of(all_, has_all) && steady_clock::now() < progressed_at + stall_limit) {
-    co_await pause_for(look_interval);
+    co_await pause_for(poll_interval);
     co_await refresh();
     for (const auto& replica : all_) {
       if (const auto* channel = replica->channel();
@@ -160,12 +160,12 @@ asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted) {
 
 // A receiver that is slow to stop is waited for only if no other replica can be promoted.
 asio::awaitable<void> ReplicaSessions::freeze(ReplicaSession& replica, const ChoicePolicy& policy) {
-  return replica.freeze([this, &policy] {
-    std::vector<Contender> known;
+  return replica.threads.freeze([this, &policy] {
+    std::vector<Candidate> known;
     for (const auto& each : all_) {
-      auto& contender = known.emplace_back(each->contender());
+      auto& candidate = known.emplace_back(each->candidate());
       if (each->has_failed_to_freeze()) {
-        contender.failure = "its receiver is not stopped";
+        candidate.failure = "its receiver is not stopped";
       }
     }
     return !choose_successor(lost_, known, policy).successor;
@@ -188,7 +188,9 @@ asio::awaitable<void> ReplicaSessions::freeze(const ChoicePolicy& policy) {
 
 void ReplicaSessions::check_account_when_opened() {
   for (const auto& replica : all_) {
-    replica->checks_account = all_.size() > 1;
+    if (all_.size() > 1) {
+      replica->check_account_when_opened();
+    }
   }
 }
 
@@ -214,8 +216,8 @@ operations::Done ReplicaSessions::await_account_check(ReplicaSession& candidate)
     }
     const auto accepted = co_await other->outcome(uses_tls);
     if (accepted) {
-      candidate.renew([](Contender& contender) {
-        contender.second_choice = "it refuses the replication account, so the other replicas could not follow it";
+      candidate.renew([](Candidate& each) {
+        each.second_choice = "it refuses the replication account, so the other replicas could not follow it";
       });
       co_return outcome;
     }
@@ -226,7 +228,7 @@ operations::Done ReplicaSessions::await_account_check(ReplicaSession& candidate)
 void ReplicaSessions::report_follower(const ReplicaSession& replica, const InstanceKey& source,
                                       steady_clock::time_point begun) {
   context_.report.followers.push_back(replica.key());
-  if (replica.has_rolled_back()) {
+  if (replica.role.has_rolled_back()) {
     context_.done(Step::repoint, begun, replica.key(),
                   "a half-received transaction is rolled back, except for changes to non-transactional tables");
   }
@@ -234,21 +236,21 @@ void ReplicaSessions::report_follower(const ReplicaSession& replica, const Insta
     context_.done(Step::repoint, begun, replica.key(),
                   "its stored password was refused; it uses the configured one now");
   }
-  context_.done(Step::repoint, begun, replica.key(),
-                !replica.is_following() ? "has " + source.to_string() + " as its source; its receiver stays stopped"
-                : replica.channel()->is_replicating()
-                    ? "follows " + source.to_string()
-                    : "receives from " + source.to_string() + "; its SQL thread stays stopped");
-  if (const auto& trouble = replica.semi_sync_trouble(); !trouble.empty()) {
+  context_.done(
+      Step::repoint, begun, replica.key(),
+      !replica.role.is_following()          ? "has " + source.to_string() + " as its source; its receiver stays stopped"
+      : replica.channel()->is_replicating() ? "follows " + source.to_string()
+                                            : "receives from " + source.to_string() + "; its SQL thread stays stopped");
+  if (const auto& error = replica.role.semi_sync_error(); !error.empty()) {
     context_.failed(Step::repoint, begun, replica.key(),
-                    "is no semi-sync source any more; switch it on again by hand: " + trouble);
+                    "is no semi-sync source any more; switch it on again by hand: " + error);
   }
 }
 
 asio::awaitable<void> ReplicaSessions::thaw(ReplicaSession& replica) {
   const auto begun = steady_clock::now();
   const auto running = context_.show_running(Step::thaw, replica.key(), "starting its replication again");
-  const auto thawed = co_await replica.thaw();
+  const auto thawed = co_await replica.threads.thaw();
   if (thawed) {
     context_.done(Step::thaw, begun, replica.key(), "replicates as before");
   } else {
@@ -275,7 +277,7 @@ asio::awaitable<void> ReplicaSessions::thaw() {
   co_await run_all(std::move(tasks));
   for (const auto& replica : all_) {
     if (!replica->server().is_read()) {
-      replica->thaw_later();
+      replica->threads.thaw_later();
     }
   }
 }

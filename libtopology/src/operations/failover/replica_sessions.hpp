@@ -19,9 +19,9 @@ class ReplicaSessions {
  public:
   using Task = boost::asio::awaitable<void>;
 
-  ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Contender> replicas, const LostMaster& lost,
+  ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Candidate> replicas, const LostMaster& lost,
                   const RecoveryOptions& options, RecoveryContext& context);
-  // See ReplicaSession::resume().
+  // See ReplicaConnection::resume().
   void resume(const std::vector<JournalEntry>& journal);
 
   Task open();
@@ -30,7 +30,7 @@ class ReplicaSessions {
   void release_moved(const std::function<bool(const ReplicaSession&)>& is_dispensable);
   // Reads the state of those that answer.
   Task refresh();
-  // Until one of them has received it all, or none makes progress any more.
+  // Waits until a replica has received all of these transactions, or none makes progress.
   Task receive(TransactionSet wanted);
   Task freeze(const ChoicePolicy& policy);
   Task freeze(ReplicaSession& replica, const ChoicePolicy& policy);
@@ -39,25 +39,25 @@ class ReplicaSessions {
   // Makes the candidate a second choice if it refuses that account while another replica accepts it, and returns
   // that refusal.
   operations::Done await_account_check(ReplicaSession& candidate);
-  // Undoes what was changed, unless another program goes on with it.
+  // Undoes what was changed, unless another leader continues the recovery.
   Task thaw();
 
-  // A replica that follows its new source, with what could not be put back on it.
+  // Reports a replica that follows its new source, and what could not be restored on it.
   void report_follower(const ReplicaSession& replica, const InstanceKey& source,
                        RecoveryContext::Clock::time_point begun);
 
   // See RecoveryOptions::renew.
-  void renew(const std::function<void(Contender&)>& renew);
+  void renew(const std::function<void(Candidate&)>& renew);
 
   [[nodiscard]] const std::vector<std::unique_ptr<ReplicaSession>>& all() const noexcept { return all_; }
   [[nodiscard]] ReplicaSession* find(const std::optional<InstanceKey>& key) const;
-  [[nodiscard]] std::vector<Contender> contenders() const;
+  [[nodiscard]] std::vector<Candidate> candidates() const;
   // See RecoveryContext::begin(). The entry gets the state of each replica.
   [[nodiscard]] boost::asio::awaitable<bool> save_evidence(JournalEntry entry);
-  // When somebody else has moved a replica: the picture that this recovery was started on is old, or people are at
-  // work, and it would make a second master. The report says so then.
+  // Ends the recovery if somebody else has moved a replica. Either the topology snapshot is outdated, or an operator is
+  // at work, and the recovery could make a second master.
   [[nodiscard]] bool refuse_interference();
-  // See ReplicaSession::is_promoted_by_others(); null when there is none.
+  // See ReplicaConnection::is_promoted_by_others(); null when there is none.
   [[nodiscard]] const ReplicaSession* other_master() const;
   // Ends the recovery if there is one, unless its own candidate takes writes already.
   [[nodiscard]] bool yield_to_other_master();

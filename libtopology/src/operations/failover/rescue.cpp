@@ -1,12 +1,15 @@
-// The part of a succession that fetches a dead master's last transactions from a donor: docs/how-to/rescue.md.
+// Fetches a dead master's last transactions from a donor: docs/how-to/rescue.md.
+//
+// The chosen replica has caught up with all others, so the donor need only supply what follows. A rescue runs only if
+// the master's host refuses connections, because only then is its binary log final. It is tried once, within its own
+// timeout, and its failure does not end the failover.
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "control/control_statements.hpp"
-#include "engine/run_all.hpp"
 #include "operations/accounts.hpp"
-#include "operations/failover/succession.hpp"
+#include "operations/failover/successor_search.hpp"
 #include "operations/functions.hpp"
 #include "recovery/donor.hpp"
 #include "recovery/following.hpp"
@@ -78,19 +81,36 @@ asio::awaitable<Result<TransactionSet>> read_donor_log(mysql::ServerControl& don
   co_return text ? TransactionSet::parse(donor.version().flavour, *text) : text.error();
 }
 
-}  // namespace
+class DonorRescue {
+ public:
+  DonorRescue(Failover& failover, const ChosenReplica& chosen)
+      : failover_(failover), successor_(*chosen.replica), has_(chosen.transactions) {}
 
-Succession::Change Succession::fetch_from_donor(BinlogCoordinates end, steady_clock::time_point deadline) {
+  asio::awaitable<void> run();
+  [[nodiscard]] const TransactionSet& rescued() const noexcept { return rescued_; }
+
+ private:
+  asio::awaitable<Result<void>> fetch(BinlogCoordinates end, steady_clock::time_point deadline);
+
+  Failover& failover_;
+  RecoveryContext& context_ = failover_.context;
+  const LostMaster& lost_ = failover_.lost;
+  ReplicaSession& successor_;
+  const TransactionSet& has_;  // the successor's transactions before the rescue
+  TransactionSet rescued_;
+};
+
+asio::awaitable<Result<void>> DonorRescue::fetch(BinlogCoordinates end, steady_clock::time_point deadline) {
   const auto begun = steady_clock::now();
-  DonorRequest request{successor_->key(), has_, end.file};
-  const auto started = co_await options_.start_donor(std::move(request));
-  if (!started || !*started || !is_dead_) {
+  DonorRequest request{successor_.key(), has_, end.file};
+  const auto started = co_await failover_.options.start_donor(std::move(request));
+  if (!started || !*started || !failover_.liveness.is_dead()) {
     co_return started ? Result<void>() : started.error();
   }
   const auto donor = **started;
-  auto connect = options_.connect_options(lost_.key);
+  auto connect = failover_.options.connect_options(lost_.key);
   connect.server = donor;
-  const auto session = co_await connect_to_donor(context_.engine, successor_->server(), std::move(connect), deadline);
+  const auto session = co_await connect_to_donor(context_.engine, successor_.server(), std::move(connect), deadline);
   if (!session) {
     co_return session.error();
   }
@@ -104,10 +124,10 @@ Succession::Change Succession::fetch_from_donor(BinlogCoordinates end, steady_cl
     co_return operations::explained(done.error(), "donor {}", donor);
   }
   if (wanted->empty()) {
-    context_.done(Step::catch_up, begun, successor_->key(), format("has all that donor {} has", donor));
+    context_.done(Step::catch_up, begun, successor_.key(), format("has all that donor {} has", donor));
     co_return done;
   }
-  JournalEntry entry{.step = Step::catch_up, .instance = successor_->key()};
+  JournalEntry entry{.step = Step::catch_up, .instance = successor_.key()};
   entry.message = format("replicating from donor {}", donor);
   entry.facts.emplace_back(donor_fact, donor.to_string());
   const bool recorded = co_await context_.begin(std::move(entry));
@@ -115,11 +135,11 @@ Succession::Change Succession::fetch_from_donor(BinlogCoordinates end, steady_cl
     co_return done;
   }
   auto all = has_.united(*wanted);
-  done = co_await successor_->rescue(donor, std::move(all), deadline);
-  const auto& executed = successor_->contender().state.executed;
+  done = co_await successor_.waits.rescue(donor, std::move(all), deadline);
+  const auto& executed = successor_.candidate().state.executed;
   rescued_ = executed.subtracted(has_);
   if (!rescued_.empty()) {
-    context_.done(Step::catch_up, begun, successor_->key(),
+    context_.done(Step::catch_up, begun, successor_.key(),
                   format("has rescued {} from donor {}", describe_missing(executed, has_), donor));
   }
   co_return done ? done
@@ -127,50 +147,49 @@ Succession::Change Succession::fetch_from_donor(BinlogCoordinates end, steady_cl
                                          describe_missing(has_.united(*wanted), executed), donor);
 }
 
-Succession::Task Succession::rescue_from_donor() {
+asio::awaitable<void> DonorRescue::run() {
   const auto begun = steady_clock::now();
-  const auto running = context_.show_running(Step::catch_up, successor_->key(), "rescuing the last transactions");
+  const auto running = context_.show_running(Step::catch_up, successor_.key(), "rescuing the last transactions");
   BinlogCoordinates end;
-  for (const auto& replica : replicas_.all()) {
+  for (const auto& replica : failover_.replicas.all()) {
     const auto* const channel = replica->channel();
     if (replica->is_usable() && channel != nullptr && is_from(*channel, lost_) &&
-        has_.contains(replica->contender().state.executed)) {
+        has_.contains(replica->candidate().state.executed)) {
       // Empty coordinates are not ordered.
       end = end.empty() ? channel->exec_coordinates : std::max(end, channel->exec_coordinates);
     }
   }
-  const auto deadline = begun + options_.rescue_timeout;
-  const auto done = co_await fetch_from_donor(std::move(end), deadline);
-  if (!done && is_dead_) {
-    context_.failed(Step::catch_up, begun, successor_->key(),
-                    "the rescue failed: " + operations::text_of(done.error()));
-  }
-  if (--applying_ == 0 && applied_ != nullptr) {
-    applied_->cancel();
+  const auto deadline = begun + failover_.options.rescue_timeout;
+  const auto done = co_await fetch(std::move(end), deadline);
+  if (!done && failover_.liveness.is_dead()) {
+    context_.failed(Step::catch_up, begun, successor_.key(), "the rescue failed: " + operations::text_of(done.error()));
   }
 }
 
-Succession::Task Succession::rescue() {
-  has_tried_rescue_ = true;
-  co_await replicas_.refresh();
-  const auto& successor = successor_->contender();
-  const auto* const channel = successor_->channel();
-  if (!context_.is_refused() || lost_.instance == nullptr || !successor_->is_usable() || channel == nullptr) {
-    co_return;
+}  // namespace
+
+asio::awaitable<TransactionSet> rescue_last_transactions(Failover& failover, const ChosenReplica& chosen) {
+  co_await failover.replicas.refresh();
+  const auto& successor = chosen.replica->candidate();
+  const auto* const channel = chosen.replica->channel();
+  if (!failover.context.is_refused() || failover.lost.instance == nullptr || !chosen.replica->is_usable() ||
+      channel == nullptr) {
+    co_return TransactionSet();
   }
   // The other replicas could not get the rescued transactions.
-  if (!channel->uses_gtid() || !successor.state.log_replica_updates || !why_cannot_apply(successor, lost_).empty()) {
-    context_.failed(Step::catch_up, steady_clock::now(), successor_->key(),
-                    "nothing is rescued: it needs GTID replication, a running applier and " +
-                        name_of_log_updates(successor.state.version));
-    co_return;
+  if (!channel->uses_gtid() || !successor.state.log_replica_updates ||
+      !why_cannot_apply(successor, failover.lost).empty()) {
+    failover.context.failed(Step::catch_up, steady_clock::now(), chosen.replica->key(),
+                            "nothing is rescued: it needs GTID replication, a running applier and " +
+                                name_of_log_updates(successor.state.version));
+    co_return TransactionSet();
   }
-  applying_ = 1;
-  std::vector<Task> tasks;
-  tasks.push_back(keep_looking());
-  tasks.push_back(rescue_from_donor());
-  co_await run_all(std::move(tasks));
-  co_await replicas_.refresh();
+  DonorRescue rescue(failover, chosen);
+  std::vector<LivenessCheck::Task> work;
+  work.push_back(rescue.run());
+  co_await failover.liveness.check_during(std::move(work), LivenessCheck::FirstCheck::now);
+  co_await failover.replicas.refresh();
+  co_return rescue.rescued();
 }
 
 }  // namespace topology::recovery

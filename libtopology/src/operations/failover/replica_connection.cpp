@@ -1,5 +1,5 @@
-// The session with one replica, and what is known of it.
-#include "operations/failover/replica_session.hpp"
+// Logs in to a replica, and keeps its state as the choice of a successor needs it.
+#include "operations/failover/replica_connection.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "control/control_statements.hpp"
+#include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/accounts.hpp"
 #include "recovery/assessment.hpp"
@@ -33,77 +34,72 @@ bool may_wait_for_replicas(const Instance& server) {
 
 }  // namespace
 
-ReplicaSession::ReplicaSession(asio::any_io_executor executor, Contender contender, const LostMaster& lost,
-                               const RecoveryOptions& options, RecoveryContext& context)
+bool has_countable_gtids(const ReplicationChannel& channel) noexcept {
+  return channel.auto_position || channel.uses_mariadb_gtid() ||
+         (channel.mariadb_using_gtid.empty() && !channel.retrieved_gtid_set.empty());
+}
+
+ReplicaConnection::ReplicaConnection(asio::any_io_executor executor, Candidate candidate, const LostMaster& lost,
+                                     const RecoveryOptions& options, RecoveryContext& context)
     : executor_(std::move(executor)),
-      contender_(std::move(contender)),
+      candidate_(std::move(candidate)),
       lost_(lost),
       options_(options),
       context_(context),
       server_(context.engine.server(key())) {
-  if (contender_.instance->server_id != 0) {
-    server_.expect(identity_of(*contender_.instance));
+  if (candidate_.instance->server_id != 0) {
+    server_.expect(identity_of(*candidate_.instance));
   }
-  contender_.state.key = key();
+  candidate_.state.key = key();
 }
 
-void ReplicaSession::resume(JournaledReplica before, std::span<const JournalEntry> journal) {
-  const auto read_only_fact = key().to_string() + "/read_only";
+void ReplicaConnection::resume(JournaledReplica before, std::span<const JournalEntry> journal) {
+  const auto own_fact = key().to_string() + "/read_only";
   for (const auto& entry : journal) {
     is_being_promoted_ = is_being_promoted_ || (entry.step == Step::promote && entry.instance == key());
     for (const auto& [name, value] : entry.facts) {
-      was_read_only_ = name == read_only_fact ? value == "1" : was_read_only_;
+      was_read_only_ = name == own_fact ? value == "1" : was_read_only_;
     }
   }
   context_.engine.load(std::move(before));
   is_resumed_ = before_.source.is_valid();
-  contender_.is_silent = contender_.is_silent || !is_resumed_;  // the other program has waited for it in vain
+  candidate_.is_silent = candidate_.is_silent || !is_resumed_;  // the earlier leader has waited for it in vain
 }
 
-void ReplicaSession::set_trouble(const Error& error) {
+void ReplicaConnection::take_error(const Error& error) {
   constexpr unsigned shutting_down = 1053;
-  contender_.trouble = error.message();
+  candidate_.trouble = error.message();
   const bool refuses = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
   const bool lives = refuses || (login_error_.code && error.code == Errc::timeout);
   unread_ = lives ? Unread::alive : error.code == Errc::timeout ? Unread::silent : Unread::gone;
 }
 
-void ReplicaSession::end_stall() noexcept {
-  contender_.is_slow = false;
+void ReplicaConnection::record_stall(BinlogCoordinates position) {
+  stalled_at_ = std::move(position);
+  candidate_.blocked_by = "its SQL thread makes no progress";
+}
+
+void ReplicaConnection::end_stall() noexcept {
+  candidate_.is_slow = false;
   if (std::exchange(stalled_at_, std::nullopt)) {
-    contender_.blocked_by.clear();
+    candidate_.blocked_by.clear();
   }
 }
 
-asio::awaitable<void> ReplicaSession::fail(std::string reason) {
-  contender_.failure = std::move(reason);
-  contender_.is_slow = false;
+asio::awaitable<void> ReplicaConnection::fail(std::string reason) {
+  candidate_.failure = std::move(reason);
+  candidate_.is_slow = false;
   if (is_usable()) {
     co_await refresh();
   }
 }
 
-mysql::Deadline ReplicaSession::statement_deadline() const {
-  return steady_clock::now() + options_.statement_timeout;
+const ReplicationChannel* ReplicaConnection::channel() const noexcept {
+  return candidate_.state.channel(before_.channel);
 }
 
-// A receiver that looks up the name of its source cannot be interrupted, and a silent name server keeps it for long.
-std::chrono::milliseconds ReplicaSession::stop_timeout() const {
-  constexpr std::chrono::seconds look_up_limit{30};
-  const std::chrono::milliseconds limit =
-      contender_.state.version.has_uninterruptible_connect() ? longest_connection_attempt : look_up_limit;
-  const auto* now = channel();
-  const bool is_connecting = now != nullptr && now->io_thread == ThreadState::other;
-  return is_connecting ? std::max(options_.statement_timeout, limit) : options_.statement_timeout;
-}
-
-const ReplicationChannel* ReplicaSession::channel() const noexcept {
-  return contender_.state.channel(before_.channel);
-}
-
-// ---- Session and state ---------------------------------------------------------------------------------------------
-
-ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<std::chrono::milliseconds> timeout) {
+ReplicaConnection::Done ReplicaConnection::change(mysql::Change change,
+                                                  std::optional<std::chrono::milliseconds> timeout) {
   const auto deadline = steady_clock::now() + timeout.value_or(options_.statement_timeout);
   const bool stops =
       std::holds_alternative<mysql::StopThreads>(change) || std::holds_alternative<mysql::SourceChange>(change);
@@ -112,35 +108,63 @@ ReplicaSession::Done ReplicaSession::change(mysql::Change change, std::optional<
   co_return done;
 }
 
-asio::awaitable<void> ReplicaSession::refresh() {
+asio::awaitable<void> ReplicaConnection::refresh() {
   const auto begun = steady_clock::now();
   const auto read = co_await server_.read();
   take_outcome(read, begun);
 }
 
-void ReplicaSession::take_outcome(const Result<void>& outcome, steady_clock::time_point begun) {
+asio::awaitable<bool> ReplicaConnection::await_channel(const Condition& condition, std::chrono::milliseconds limit) {
+  const auto deadline = steady_clock::now() + limit;
+  co_await refresh();
+  auto read_at = steady_clock::now();
+  const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& /*state*/) {
+    read_at = steady_clock::now();
+    take_state();
+    return !is_usable() || channel() == nullptr || condition(*channel());
+  };
+  const auto decided = co_await operations::await_state(context_.engine, server_, is_decided, deadline);
+  if (!decided) {
+    take_outcome(decided.error(), read_at);
+  }
+  co_return is_usable() && channel() != nullptr&& condition(*channel());
+}
+
+asio::awaitable<void> ReplicaConnection::find_partial_transaction() {
+  if (!is_usable() || channel() == nullptr || has_countable_gtids(*channel()) ||
+      channel()->exec_coordinates == channel()->read_coordinates) {
+    co_return;
+  }
+  const bool is_partial = co_await operations::ends_in_partial_transaction(context_.engine, server_, before_.channel);
+  if (is_partial) {
+    partial_end_ = channel()->read_coordinates;
+    take_state();
+  }
+}
+
+void ReplicaConnection::take_outcome(const Result<void>& outcome, steady_clock::time_point begun) {
   if (outcome || (server_.is_read() && server_.is_connected())) {
     take_state();
     return;
   }
-  set_trouble(outcome.error());
+  take_error(outcome.error());
   // On a silent host the statement ends early, after a second login has timed out.
   if (steady_clock::now() >= begun + options_.statement_timeout && options_.statement_timeout > 2 * login_timeout_) {
     unread_ = Unread::alive;
   }
 }
 
-void ReplicaSession::take_state() {
-  contender_.state = server_.state;
-  const bool has_restarted = server_.has_restarted() || contender_.state.uptime < contender_.instance->uptime;
-  contender_.was_read_only = contender_.state.read_only || (contender_.was_read_only && !has_restarted);
-  contender_.state.purged = contender_.state.purged.united(purged_);
+void ReplicaConnection::take_state() {
+  candidate_.state = server_.state;
+  const bool has_restarted = server_.has_restarted() || candidate_.state.uptime < candidate_.instance->uptime;
+  candidate_.was_read_only = candidate_.state.read_only || (candidate_.was_read_only && !has_restarted);
+  candidate_.state.purged = candidate_.state.purged.united(purged_);
   if (touched_.semi_sync) {
     const auto prior = operations::semi_sync_of(before_);
-    contender_.state.semi_sync.master_enabled = prior.enabled;
-    contender_.state.semi_sync.master_wait_for_replica_count = prior.wait_for_replica_count;
+    candidate_.state.semi_sync.master_enabled = prior.enabled;
+    candidate_.state.semi_sync.master_wait_for_replica_count = prior.wait_for_replica_count;
   }
-  for (auto& each : contender_.state.channels) {
+  for (auto& each : candidate_.state.channels) {
     // Starting it again would drop the condition, so it is treated as stopped by an operator.
     if (each.name == before_.channel && each.has_until_condition) {
       each.sql_thread = ThreadState::stopped;
@@ -151,46 +175,46 @@ void ReplicaSession::take_state() {
   }
   if (const auto* now = channel(); stalled_at_ && now != nullptr && now->exec_coordinates != *stalled_at_) {
     end_stall();
-    contender_.is_slow = true;
+    candidate_.is_slow = true;
   }
-  const auto& state = contender_.state;
-  contender_.is_slow = contender_.is_slow && is_applying() &&
+  const auto& state = candidate_.state;
+  candidate_.is_slow = candidate_.is_slow && is_applying() &&
                        (state.received.empty() ? channel()->exec_coordinates != channel()->read_coordinates
                                                : !state.executed.contains(state.received));
 }
 
-std::chrono::sys_seconds ReplicaSession::server_start() const {
-  return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - contender_.state.uptime;
+std::chrono::sys_seconds ReplicaConnection::server_start() const {
+  return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - candidate_.state.uptime;
 }
 
-std::vector<std::string> ReplicaSession::first_queries() const {
-  const auto& measured = *contender_.instance;
+std::vector<std::string> ReplicaConnection::first_queries() const {
+  const auto& measured = *candidate_.instance;
   std::vector<std::string> queries;
   if (measured.version.is_mariadb() && !may_wait_for_replicas(measured)) {
     queries.push_back(mysql::binary_logs_statement().text);
   }
-  if (checks_account && !options_.credentials_query.empty()) {
+  if (checks_account_ && !options_.credentials_query.empty()) {
     queries.push_back(options_.credentials_query);
   }
   return queries;
 }
 
-void ReplicaSession::renew(const std::function<void(Contender&)>& renew) {
-  renew(contender_);
+void ReplicaConnection::renew(const std::function<void(Candidate&)>& renew) {
+  renew(candidate_);
   if (login_error_.code) {
-    contender_.veto = "it accepts no new login: " + login_error_.message();
-    contender_.blocked_by = accepts_no_connection() ? contender_.veto : contender_.blocked_by;
+    candidate_.veto = "it accepts no new login: " + login_error_.message();
+    candidate_.blocked_by = accepts_no_connection() ? candidate_.veto : candidate_.blocked_by;
   }
 }
 
 // A login that is only slow gets slow_login_timeout before the detector's connection is used.
-asio::awaitable<Result<operations::Server::Turn>> ReplicaSession::log_in() {
+asio::awaitable<Result<operations::Server::Turn>> ReplicaConnection::log_in() {
   server_.use_held_session(nullptr);
   auto turn = co_await server_.take_turn();
   if (std::exchange(login_error_, {}).code) {
-    contender_.veto.clear();
-    contender_.blocked_by.clear();
-    options_.renew(contender_);
+    candidate_.veto.clear();
+    candidate_.blocked_by.clear();
+    options_.renew(candidate_);
   }
   if (turn || !options_.held_session || turn.error().code == Errc::wrong_server) {
     co_return turn;
@@ -208,14 +232,14 @@ asio::awaitable<Result<operations::Server::Turn>> ReplicaSession::log_in() {
     co_return turn;
   }
   login_error_ = turn.error();
-  renew([](Contender&) {});
+  renew([](Candidate&) {});
   co_return borrowed;
 }
 
-asio::awaitable<void> ReplicaSession::open() {
+asio::awaitable<void> ReplicaConnection::open() {
   constexpr std::chrono::milliseconds silent_limit{300};
-  contender_.trouble.clear();
-  server_.login_timeout = contender_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
+  candidate_.trouble.clear();
+  server_.login_timeout = candidate_.is_silent ? std::min(silent_limit, login_timeout_) : login_timeout_;
   server_.renew_session();
   server_.ask_at_login(first_queries());
   trial_login_.reset();
@@ -224,21 +248,21 @@ asio::awaitable<void> ReplicaSession::open() {
   {
     const auto turn = co_await log_in();
     if (!turn) {
-      set_trouble(turn.error());
+      take_error(turn.error());
       co_return;
     }
     is_mariadb = (*turn)->version().is_mariadb();
   }
-  contender_.is_silent = false;
+  candidate_.is_silent = false;
   server_.login_timeout = login_timeout_;
   // A login that is late has given up on the credentials query, which would hang again.
-  if (checks_account && !login_error_.code &&
+  if (checks_account_ && !login_error_.code &&
       (options_.credentials_query.empty() || steady_clock::now() - begun < login_timeout_)) {
     mysql::SourceChange known;
     const auto found = co_await ask_for_account(context_.engine, server_, known);
     trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;
   }
-  if (is_mariadb && may_wait_for_replicas(*contender_.instance)) {
+  if (is_mariadb && may_wait_for_replicas(*candidate_.instance)) {
     const auto read = co_await server_.read();
     if (read) {
       co_await server_.read_log_start();  // which asks only while it has a semi-sync replica
@@ -260,8 +284,8 @@ asio::awaitable<void> ReplicaSession::open() {
   }
 }
 
-asio::awaitable<void> ReplicaSession::open_after_hooks() {
-  is_resumed_ = frozen_ = false;
+asio::awaitable<void> ReplicaConnection::open_after_hooks() {
+  is_resumed_ = was_told_to_stop_ = false;
   touched_ = {};
   const auto prior = before_;
   co_await open();
@@ -280,16 +304,16 @@ asio::awaitable<void> ReplicaSession::open_after_hooks() {
   }
 }
 
-asio::awaitable<void> ReplicaSession::open_slowly() {
-  contender_.is_silent = false;
+asio::awaitable<void> ReplicaConnection::open_slowly() {
+  candidate_.is_silent = false;
   login_timeout_ = std::max(login_timeout_, slow_login_timeout);
   co_await open();
 }
 
-void ReplicaSession::remember_state() {
-  const auto* from = source_channel(contender_.state, lost_);
+void ReplicaConnection::remember_state() {
+  const auto* from = source_channel(candidate_.state, lost_);
   const bool is_from_lost = from != nullptr && is_from(*from, lost_);
-  const auto* measured = contender_.instance->primary_channel();
+  const auto* measured = candidate_.instance->primary_channel();
   if (is_from_lost) {
     before_.channel = from->name;
   } else if (measured != nullptr) {
@@ -304,19 +328,19 @@ void ReplicaSession::remember_state() {
   // A stopped receiver is started again if it has used all its retries (ten on MySQL 8.4), or if an interrupted
   // operation has stopped it.
   const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) && options_.write_terms &&
-                              was_left_stopped(contender_.state, lost_, *options_.write_terms);
+                              was_left_stopped(candidate_.state, lost_, *options_.write_terms);
   if (before_.io_thread == ThreadState::stopped && (now->last_io_errno != 0 || is_interrupted)) {
     before_.io_thread = ThreadState::other;
   }
-  before_.semi_sync_source = contender_.state.semi_sync.master_enabled;
-  before_.semi_sync_wait_count = contender_.state.semi_sync.master_wait_for_replica_count;
-  was_read_only_ = contender_.state.read_only;
+  before_.semi_sync_source = candidate_.state.semi_sync.master_enabled;
+  before_.semi_sync_wait_count = candidate_.state.semi_sync.master_wait_for_replica_count;
+  was_read_only_ = candidate_.state.read_only;
   other_source_ = is_from_lost ? std::nullopt : find_other_source();
 }
 
-// The numbers decide: discovery may have given the measured source another name than the replica does.
-std::optional<InstanceKey> ReplicaSession::find_other_source() const {
-  const auto* measured = contender_.instance->primary_channel();
+// The server ids decide, because discovery may know the source by another name than the replica does.
+std::optional<InstanceKey> ReplicaConnection::find_other_source() const {
+  const auto* measured = candidate_.instance->primary_channel();
   const auto* now = channel();
   if (measured == nullptr || (now != nullptr && now->source == measured->source)) {
     return std::nullopt;
@@ -330,57 +354,57 @@ std::optional<InstanceKey> ReplicaSession::find_other_source() const {
 }
 
 // Journals of earlier releases lack the semi-sync role.
-void ReplicaSession::find_changes() {
+void ReplicaConnection::find_changes() {
   const auto& role = server_.state.semi_sync;
   before_.semi_sync_source = before_.semi_sync_source.value_or(role.master_enabled);
   before_.semi_sync_wait_count = before_.semi_sync_wait_count.value_or(role.master_wait_for_replica_count);
   touched_ = operations::differences(before_, server_.state);
   touched_.applier = touched_.applier && (channel() == nullptr || !channel()->has_until_condition);
-  frozen_ = touched_.receiver;
+  was_told_to_stop_ = touched_.receiver;
   take_state();
 }
 
-InstanceKey ReplicaSession::name_for(const InstanceKey& source) const {
+InstanceKey ReplicaConnection::name_for(const InstanceKey& source) const {
   return source.is_valid() ? context_.engine.server(source).connect_options().source_name() : source;
 }
 
-bool ReplicaSession::names_source(const InstanceKey& source) const {
+bool ReplicaConnection::names_source(const InstanceKey& source) const {
   const auto* now = channel();
   return now != nullptr && (now->source == source || now->source == name_for(source));
 }
 
-std::optional<InstanceKey> ReplicaSession::given_source() const {
+std::optional<InstanceKey> ReplicaConnection::given_source() const {
   const auto* now = channel();
   return touched_.source && now != nullptr ? std::optional(now->source) : std::nullopt;
 }
 
-bool ReplicaSession::is_applying() const noexcept {
+bool ReplicaConnection::is_applying() const noexcept {
   const auto* now = channel();
   return now != nullptr && now->sql_thread == ThreadState::running && now->sql_delay.count() == 0;
 }
 
-bool ReplicaSession::is_opened() const noexcept {
+bool ReplicaConnection::is_master() const noexcept {
   const auto* now = channel();
   const bool replicates = now != nullptr && (is_started(now->io_thread) || now->sql_thread == ThreadState::running);
-  return is_usable() && !contender_.state.read_only && !replicates;
+  return is_usable() && !candidate_.state.read_only && !replicates;
 }
 
 // A restart makes a replica writable, too, unless its option file has read_only.
-bool ReplicaSession::is_promoted_by_others() const noexcept {
+bool ReplicaConnection::is_promoted_by_others() const noexcept {
   const bool has_lost_source = channel() == nullptr && before_.io_thread != ThreadState::none;
-  return is_usable() && !is_being_promoted_ && !contender_.state.read_only &&
+  return is_usable() && !is_being_promoted_ && !candidate_.state.read_only &&
          (has_lost_source || (was_read_only_ && !server_.has_restarted()));
 }
 
-void ReplicaSession::add_evidence(JournalEntry& entry) const {
+void ReplicaConnection::add_evidence(JournalEntry& entry) const {
   auto& facts = entry.facts;
   const auto name = key().to_string();
   if (!is_usable()) {
-    facts.emplace_back(name + "/trouble", contender_.trouble);
+    facts.emplace_back(name + "/trouble", candidate_.trouble);
     return;
   }
-  facts.emplace_back(name + "/read_only", contender_.state.read_only ? "1" : "0");
-  facts.emplace_back(name + "/received", contender_.state.received.to_string());
+  facts.emplace_back(name + "/read_only", candidate_.state.read_only ? "1" : "0");
+  facts.emplace_back(name + "/received", candidate_.state.received.to_string());
   if (const auto* now = channel()) {
     facts.emplace_back(name + "/sql_delay", std::to_string(now->sql_delay.count()));
     facts.emplace_back(name + "/relay_log", now->relay_coordinates.to_string());

@@ -1,0 +1,90 @@
+// Continues a promotion that an earlier leader has journaled.
+//
+// The server that the journal names last may be writable and may have acknowledged commits, so it is not chosen anew
+// like any other replica. If its write term is stored, it remains the successor whatever has become of it. If not,
+// another replica is chosen only when the server is gone, or when the proof of durability must be made again.
+#include <utility>
+
+#include "engine/write_terms.hpp"
+#include "operations/failover/promotion.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/following.hpp"
+#include "topology/instance.hpp"
+
+namespace topology::recovery {
+
+namespace {
+
+// The server may have taken writes, which must not count as errant transactions of the replicas that have them.
+PromotionResult::Next replace_unreachable_successor(Failover& failover, const ReplicaSession& successor) {
+  const auto& gone = successor.key();
+  for (const auto& replica : failover.replicas.all()) {
+    if (replica->is_usable() && replica->names_source(gone) && replica->channel()->io_thread == ThreadState::running) {
+      failover.context.leave_unfinished(gone.to_string() + " was being opened for writes and cannot be reached, but " +
+                                        replica->key().to_string() + " replicates from it");
+      return PromotionResult::Next::stop;
+    }
+  }
+  failover.context.failed(Step::promote, RecoveryContext::Clock::now(), gone,
+                          "was being opened for writes, and is gone: another one takes its place");
+  failover.lost.former_master_uuids.push_back(successor.candidate().instance->server_uuid);
+  failover.report.may_be_writable.push_back(gone);
+  return PromotionResult::Next::choose;
+}
+
+}  // namespace
+
+boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
+  using Next = PromotionResult::Next;
+  const auto begun = RecoveryContext::Clock::now();
+  const auto& promoted = failover.interrupted.promoted;
+  for (const auto& key : promoted) {
+    if (auto* const given_up = failover.replicas.find(key); given_up != nullptr && key != promoted.back()) {
+      co_await confirm_read_only(failover, *given_up);
+    }
+  }
+  NewMaster master{{failover.replicas.find(promoted.back())}};
+  if (master.replica == nullptr) {
+    failover.context.leave_unfinished(promoted.back().to_string() +
+                                      " was being opened for writes, and is not known any more");
+    co_return PromotionResult();
+  }
+  auto& successor = *master.replica;
+  co_await await_return(failover, successor);
+  master.as_replica = successor.candidate();
+  if (is_writer(failover, master) && !successor.is_usable()) {
+    master.transactions = term_of(failover.context.engine, successor.server())->holders.baseline;
+    master.as_replica.state = observed_state(*master.as_replica.instance);
+    master.as_replica = caught_up(master.as_replica, master.transactions);
+    keep_failed_successor(failover, master, begun, successor.candidate().trouble);
+    co_return PromotionResult{Next::hand_over, std::move(master)};
+  }
+  if (!successor.is_usable()) {
+    co_return PromotionResult{replace_unreachable_successor(failover, successor), std::move(master)};
+  }
+  master.transactions = successor.candidate().state.received;
+  if (successor.is_master()) {
+    report_promoted(failover, master, begun, "takes writes already");
+    co_return PromotionResult{Next::hand_over, std::move(master)};
+  }
+  if (is_writer(failover, master) && successor.server().has_restarted()) {
+    keep_failed_successor(failover, master, begun, "it has restarted");
+    co_return PromotionResult{Next::hand_over, std::move(master)};
+  }
+  if (!is_writer(failover, master)) {
+    co_await failover.liveness.check();
+  }
+  if (!failover.liveness.is_dead()) {
+    co_return PromotionResult();
+  }
+  // Without a stored term the server has not taken writes, and the proof must be made again.
+  if (!is_writer(failover, master) && failover.lost.durability == Durability::wait) {
+    co_await failover.replicas.freeze(failover.policy);
+    co_return PromotionResult{Next::choose, std::move(master)};
+  }
+  ChosenReplica chosen{&successor, master.transactions};
+  auto result = co_await promote(failover, std::move(chosen));
+  co_return result;
+}
+
+}  // namespace topology::recovery
