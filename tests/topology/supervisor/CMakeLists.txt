@@ -10,7 +10,8 @@ orchestrator_add_test(completed_commits_test LABELS integration SOURCES complete
 target_include_directories(completed_commits_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
   "${PROJECT_SOURCE_DIR}/tests/topology/control" "${PROJECT_SOURCE_DIR}/libtopology/src")
 
-orchestrator_add_test(fence_list_test LABELS integration SOURCES fence_list_test.cpp DEPENDS topology::supervisor sandbox)
+orchestrator_add_test(fence_list_test LABELS integration SOURCES fence_list_test.cpp marker_injection_test.cpp
+  DEPENDS topology::supervisor sandbox)
 target_include_directories(fence_list_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
   "${PROJECT_SOURCE_DIR}/libtopology/src")
 

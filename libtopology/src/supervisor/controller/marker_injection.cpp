@@ -1,11 +1,12 @@
-// Writes the markers. A marker on any server but the master would be an errant transaction, so the role is read just
-// before.
+// Writes the markers. A marker on any server but the master would be an errant transaction, so the role and then
+// the leadership are checked just before the write.
 #include "supervisor/controller/marker_injection.hpp"
 
 #include <random>
 
 #include "policy/holds.hpp"
 #include "supervisor/fence/fence_list.hpp"
+#include "supervisor/state/lease.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::supervisor {
@@ -32,6 +33,7 @@ void MarkerInjection::inject_due(const FleetView& view) {
 asio::awaitable<void> MarkerInjection::inject(std::shared_ptr<MarkerInjection> self,
                                               std::shared_ptr<const Instance> master, ClusterId cluster) {
   auto& context = self->context_;
+  Lease lease(context.store);
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(4);
   auto options = context.policy.operations.connect_options(master->key);
   options.expected_identity = identity_of(*master);
@@ -39,10 +41,13 @@ asio::awaitable<void> MarkerInjection::inject(std::shared_ptr<MarkerInjection> s
   if (!control) {
     co_return;
   }
-  const bool leads = co_await context.store.still_leads();
   const auto state = co_await (*control)->read_state(deadline);
-  if (!leads || !state || state->read_only || self->context_.activities.must_wait(Work::marker, cluster) ||
-      self->context_.fence_list->may_be_deposed(master->key)) {
+  if (!state || state->read_only) {
+    co_return;
+  }
+  const bool leads = co_await lease.may_act();
+  if (!leads || context.activities.must_wait(Work::marker, cluster) ||
+      context.fence_list->may_be_deposed(master->key)) {
     co_return;
   }
   mysql::Change marker = mysql::WriteMarker{
