@@ -78,6 +78,8 @@ struct PromotionResult {
 
 // Adds the operator's request from the journal, so that a resumed failover does what was asked at first.
 [[nodiscard]] MasterFailure with_journaled_request(MasterFailure failure);
+// Adds the server that an earlier leader was promoting, if an operator has forgotten it since. It may take writes.
+[[nodiscard]] MasterFailure with_forgotten_successor(MasterFailure failure);
 
 // Saves the evidence and runs the hooks that may refuse. Changes no server. False if the failover ends.
 [[nodiscard]] boost::asio::awaitable<bool> prepare_failover(Failover& failover);

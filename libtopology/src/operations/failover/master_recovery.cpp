@@ -109,7 +109,7 @@ asio::awaitable<void> undo_failover(Failover& failover, LivingMaster& old_master
 asio::awaitable<RecoveryReport> detail::recover_master(MasterFailure failure, RecoveryOptions options, Ports ports) {
   using Start = RecoveryContext::Start;
   const auto executor = co_await asio::this_coro::executor;
-  failure = with_journaled_request(std::move(failure));
+  failure = with_forgotten_successor(with_journaled_request(std::move(failure)));
   options.is_apply_timeout_total = options.is_apply_timeout_total || failure.policy.accept_any_loss;
   RecoveryContext context(executor, ports, options);
   context.report.uid = failure.uid;

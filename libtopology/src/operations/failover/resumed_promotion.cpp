@@ -1,8 +1,10 @@
 // Continues a promotion that an earlier leader has journaled.
 //
-// The server that the journal names last may be writable and may have acknowledged commits, so it is not chosen anew
+// The server that the journal names last may be writable and may have acknowledged commits, so it is not simply ranked
 // like any other replica. If its write term is stored, it remains the successor whatever has become of it. If not,
 // another replica is chosen only when the server is gone, or when the proof of durability must be made again.
+#include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "engine/write_terms.hpp"
@@ -34,6 +36,32 @@ PromotionResult::Next replace_unreachable_successor(Failover& failover, const Re
 
 }  // namespace
 
+// The server was found fit to replace the old master, so that master's settings stand in for its own until it is read.
+MasterFailure with_forgotten_successor(MasterFailure failure) {
+  const auto interrupted = read_journal(failure.journal);
+  const auto key_of = [](const Candidate& each) { return each.instance->key; };
+  if (interrupted.promoted.empty() || std::ranges::count(failure.replicas, interrupted.promoted.back(), key_of) > 0) {
+    return failure;
+  }
+  const auto old_master = failure.lost.instance ? *failure.lost.instance : Instance();
+  Instance successor;
+  successor.key = interrupted.promoted.back();
+  successor.version = old_master.version;
+  successor.log_bin = successor.log_replica_updates = true;
+  successor.binlog_format = old_master.binlog_format;
+  successor.binlog_row_image = old_master.binlog_row_image;
+  successor.gtid_mode = old_master.gtid_mode;
+  for (const auto& each : interrupted.replicas) {
+    if (each.key == successor.key && each.identity) {
+      successor.server_uuid = each.identity->server_uuid;
+    }
+  }
+  auto& candidate = failure.replicas.emplace_back();
+  candidate.instance = std::make_shared<const Instance>(std::move(successor));
+  candidate.veto = "it is no longer monitored";
+  return failure;
+}
+
 boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   using Next = PromotionResult::Next;
   const auto begun = RecoveryContext::Clock::now();
@@ -44,11 +72,6 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
     }
   }
   NewMaster master{{failover.replicas.find(promoted.back())}};
-  if (master.replica == nullptr) {
-    failover.context.leave_unfinished(promoted.back().to_string() +
-                                      " was being opened for writes, and is not known any more");
-    co_return PromotionResult();
-  }
   auto& successor = *master.replica;
   co_await await_return(failover, successor);
   master.as_replica = successor.candidate();

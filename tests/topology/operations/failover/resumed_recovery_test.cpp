@@ -82,7 +82,7 @@ TEST_CASE("When the server that was being opened has died, too, another one take
   auto topology = small_topology();
   Recovery first;
   first.journal.consents = 6;  // until the successor's name is in the journal
-  const auto failure = first.failure(topology);
+  auto failure = first.failure(topology);
   topology.master().kill();
   REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
   const auto chosen = first.journal.entries.back().instance;
@@ -90,6 +90,9 @@ TEST_CASE("When the server that was being opened has died, too, another one take
   auto& gone = key_of(topology[1]) == chosen ? topology[1] : topology[2];
   auto& left = key_of(topology[1]) == chosen ? topology[2] : topology[1];
   gone.kill();
+  const bool is_forgotten = GENERATE(false, true);
+  CAPTURE(is_forgotten);
+  std::erase_if(failure.replicas, [&](const auto& each) { return is_forgotten && each.instance->key == chosen; });
 
   Recovery second;
   const auto report = resume(second, failure, first);
@@ -97,6 +100,27 @@ TEST_CASE("When the server that was being opened has died, too, another one take
   CHECK(report.successor == key_of(left));
   CHECK(report.may_be_writable == std::vector{chosen});
   CHECK(report.lost == std::vector{chosen});
+}
+
+TEST_CASE("A successor that takes writes remains the only master, even if it has been forgotten") {
+  auto topology = small_topology();
+  Recovery first;
+  first.journal.consents = 6;  // until the successor's name is in the journal
+  auto failure = first.failure(topology);
+  topology.master().kill();
+  REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
+  const auto chosen = first.journal.entries.back().instance;
+  auto& successor = key_of(topology[1]) == chosen ? topology[1] : topology[2];
+  successor.execute(successor.query("SELECT @@version LIKE '%MariaDB%'").scalar() == "1" ? "STOP SLAVE"
+                                                                                         : "STOP REPLICA");
+  successor.execute("SET GLOBAL read_only = 0");
+  std::erase_if(failure.replicas, [&](const auto& each) { return each.instance->key == chosen; });
+
+  Recovery second;
+  const auto report = resume(second, failure, first);
+  INFO(timeline(report));
+  CHECK(report.successor == chosen);
+  check_one_master(topology, report);
 }
 
 TEST_CASE("A resumed recovery promotes the replica that was requested") {
