@@ -6,7 +6,7 @@ target_include_directories(certificate_settlement_test PRIVATE "${PROJECT_SOURCE
   "${PROJECT_SOURCE_DIR}/libtopology/src")
 
 orchestrator_add_test(completed_commits_test LABELS integration SOURCES completed_commits_test.cpp
-  DEPENDS topology::supervisor sandbox)
+  DEPENDS topology::supervisor orchestrator::net sandbox)
 target_include_directories(completed_commits_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
   "${PROJECT_SOURCE_DIR}/tests/topology/control" "${PROJECT_SOURCE_DIR}/libtopology/src")
 
