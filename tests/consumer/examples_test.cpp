@@ -74,7 +74,7 @@ TEST_CASE("The examples work with the files of setup --nodes") {
   user.start_node(folder(0));
   user.start_node(folder(1));
   user.nodes.emplace_back(
-      sandbox::ProcessOptions{{example("embed_node"), "orchestrator.conf.json"}, folder(2) + "/log", folder(2)});
+      sandbox::ProcessOptions{{example("embed_node"), "orchestrator.conf.json"}, folder(2) + "/log", folder(2), {}});
   user.preamble = ". " + user.here + "/out/client.env; ";
   REQUIRE(user.shows("raft-status", "survives 1 more failure"));
   REQUIRE(user.shows("which-cluster-instances shop | wc -l", "3"));
@@ -84,7 +84,7 @@ TEST_CASE("The examples work with the files of setup --nodes") {
   };
 
   const auto watched = user.here + "/watched";
-  const sandbox::Process watcher({command("watch_clusters", ""), watched});
+  const sandbox::Process watcher({command("watch_clusters", ""), watched, {}, {}});
   const auto taken = e2e::run(
       {command("take_over", R"("$ORCHESTRATOR_CA_FILE" )" + servers[0].endpoint() + " " + servers[1].endpoint()),
        {},
