@@ -14,8 +14,14 @@ TEST_CASE("ProxySQL's admin interface behaves as the driver expects") {
         .admin("SELECT variable_value FROM " + table + " WHERE variable_name = 'mysql-query_retries_on_failure'")
         .scalar();
   };
-  const auto has_number_1045 =
-      Catch::Predicate<sandbox::SqlError>([](const auto& error) { return error.number() == 1045; });
+  const auto error_of = [&](const std::string& statement) -> unsigned {
+    try {
+      proxy.admin(statement);
+      return 0;
+    } catch (const sandbox::SqlError& error) {
+      return error.number();
+    }
+  };
 
   proxy.admin(
       "INSERT INTO mysql_servers (hostname, port, status) VALUES ('127.0.0.95', 1, 'ONLINE'), ('127.0.0.95', 2, "
@@ -23,12 +29,12 @@ TEST_CASE("ProxySQL's admin interface behaves as the driver expects") {
   CHECK(ports_in("runtime_mysql_servers") == "0");  // only the first statement has run
   proxy.run("SAVE MYSQL SERVERS TO DISK; LOAD MYSQL SERVERS TO RUNTIME; SAVE MYSQL SERVERS FROM RUNTIME;");
   CHECK(ports_in("mysql_servers") == "1");
-  CHECK_THROWS_MATCHES(proxy.admin("SELECT * FROM missing"), sandbox::SqlError, has_number_1045);
+  CHECK(error_of("SELECT * FROM missing") == 1045);
 
   proxy.admin("SET mysql-query_retries_on_failure = 0");
   CHECK(retries_in("global_variables") + retries_in("runtime_global_variables") == "01");
   proxy.run("LOAD MYSQL VARIABLES TO RUNTIME; SAVE MYSQL VARIABLES TO DISK; PROXYSQL READONLY;");
-  CHECK_THROWS_MATCHES(proxy.admin("UPDATE mysql_servers SET port = port WHERE 0"), sandbox::SqlError, has_number_1045);
+  CHECK(error_of("UPDATE mysql_servers SET port = port WHERE 0") == 1045);
   CHECK(ports_in("runtime_mysql_servers") == "1");
 
   proxy.kill();
