@@ -86,8 +86,8 @@ void MasterInspection::watch(const Topology& topology) {
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
     const auto* const node = index ? &topology.node(*index) : nullptr;
-    if (node == nullptr || (node->replicas.empty() && !view.record_of(cluster.id).has_term()) ||
-        node->matches(context_.policy.analysis.ignore)) {
+    const bool is_durable = view.record_of(cluster.id).durability != Durability::undeclared;
+    if (node == nullptr || (node->replicas.empty() && !is_durable) || node->matches(context_.policy.analysis.ignore)) {
       continue;
     }
     const auto known = masters_.find(node->key());
@@ -95,12 +95,12 @@ void MasterInspection::watch(const Topology& topology) {
       if (known->second->dead_replicas.update(topology, *node, view)) {
         known->second->timer.cancel();
       }
-      known->second->is_durable = view.record_of(cluster.id).durability != Durability::undeclared;
+      known->second->is_durable = is_durable;
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
       const auto added =
           wanted.emplace(node->key(), std::make_shared<Master>(context_.executor, *node->instance(), context_)).first;
-      added->second->is_durable = view.record_of(cluster.id).durability != Durability::undeclared;
+      added->second->is_durable = is_durable;
       context_.tasks.spawn_loop("master inspection",
                                 [self = shared_from_this(), master = added->second] { return run(self, master); });
     }
