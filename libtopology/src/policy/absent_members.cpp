@@ -52,8 +52,8 @@ std::vector<DeposedMaster> noted_as_deposed(const MemberNotes& notes) {
 
 bool is_stranded(const InstanceKey& server, const FleetView& view) {
   const auto& note = view.note_on(server);
-  const auto* const node = note.lost && !note.deposed ? view.find(server) : nullptr;
-  if (node == nullptr || !is_probed_since(*node->observation, note.lost->since) || !node->instance()->is_replica()) {
+  const auto* const node = note.lost && !note.deposed ? probe_since(*view.topology, server, note.lost->since) : nullptr;
+  if (node == nullptr || !node->instance()->is_replica()) {
     return false;
   }
   const auto& source =
@@ -82,12 +82,12 @@ std::vector<InstanceKey> found_again(const FleetView& view,
   const auto& topology = *view.topology;
   const auto replicates_since = [&](NodeIndex index, SystemTime since) {
     const auto& node = topology.node(index);
-    return node.instance() != nullptr && is_probed_since(*node.observation, since) && is_replicating(*node.instance());
+    return probe_since(topology, node.key(), since) != nullptr && is_replicating(*node.instance());
   };
   const auto is_master_again = [&](NodeIndex index, SystemTime since) {
     const auto& node = topology.node(index);
-    const bool takes_writes = node.instance() != nullptr && is_probed_since(*node.observation, since) &&
-                              !node.instance()->read_only && !is_replaced(node.key());
+    const bool takes_writes =
+        probe_since(topology, node.key(), since) != nullptr && !node.instance()->read_only && !is_replaced(node.key());
     return takes_writes &&
            std::ranges::any_of(node.replicas, [&](auto replica) { return replicates_since(replica, since); });
   };

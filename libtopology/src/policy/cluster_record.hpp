@@ -67,6 +67,11 @@ struct ClusterRecord {
   // The server that `holders` is about.
   [[nodiscard]] const InstanceKey& last_writer() const noexcept { return successor ? *successor : master; }
 
+  // Whether the cluster has been seen with a master, and the server is that master or a member.
+  [[nodiscard]] bool lists(const InstanceKey& server) const {
+    return last_writer().is_valid() && (last_writer() == server || std::ranges::binary_search(members, server));
+  }
+
   // The write term is stored in the fields that earlier releases read.
   [[nodiscard]] bool has_term() const noexcept { return durability == Durability::wait && last_writer().is_valid(); }
   [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }

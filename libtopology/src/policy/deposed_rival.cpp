@@ -13,20 +13,13 @@ namespace {
 // check.
 constexpr std::chrono::seconds longest_fencing{10};
 
-const Node* seen_since(const Topology& topology, const InstanceKey& key, SystemTime when) {
-  const auto index = topology.find(key);
-  const auto* node = index ? &topology.node(*index) : nullptr;
-  const bool is_seen = node != nullptr && node->instance() != nullptr && is_probed_since(*node->observation, when);
-  return is_seen ? node : nullptr;
-}
-
 bool serves(const Instance& instance) {
   return !instance.read_only && !instance.is_replica();
 }
 
 bool has_receiving_replica(const Topology& topology, const Node& master, SystemTime since) {
   return std::ranges::any_of(master.replicas, [&](NodeIndex replica) {
-    const auto* seen = seen_since(topology, topology.node(replica).key(), since);
+    const auto* seen = probe_since(topology, topology.node(replica).key(), since);
     return seen != nullptr && seen->instance()->primary_channel()->io_thread == ThreadState::running;
   });
 }
@@ -64,7 +57,7 @@ bool was_back_in_cluster(const Topology& topology, const DeposedMaster& old) {
 bool DeposedMaster::is_still_rival(const Topology& topology) {
   const auto before = std::exchange(serves_alone_since, std::nullopt);
   const auto since = rival_since.value();
-  const auto* node = seen_since(topology, key, since);
+  const auto* node = probe_since(topology, key, since);
   if (node == nullptr) {
     return !is_settled || !was_back_in_cluster(topology, *this);
   }
@@ -77,7 +70,7 @@ bool DeposedMaster::is_still_rival(const Topology& topology) {
     return true;
   }
   const auto* master = master_of_successor(topology, successor);
-  if (master == nullptr || (master == node && seen_since(topology, successor, since) != nullptr)) {
+  if (master == nullptr || (master == node && probe_since(topology, successor, since) != nullptr)) {
     return false;
   }
   if (master != node && may_serve(*master, since)) {

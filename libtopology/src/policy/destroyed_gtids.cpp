@@ -78,7 +78,7 @@ void examine_holder(MemberNote& note, const FleetView& view) {
   }
   const auto state = recovery::observed_state(*member->instance());
   const auto may_have_changed = [&](const InstanceKey& server) {
-    return view.was_operated_since(server, member->observation->check.last_attempted);
+    return view.changed_at(server) >= member->observation->check.last_attempted;
   };
   const auto may_still_send = [&](const Node* source) {
     const auto& its = view.note_on(source->key());

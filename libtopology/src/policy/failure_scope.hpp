@@ -7,6 +7,7 @@
 #include <string>
 
 #include "policy/cluster_record.hpp"
+#include "policy/overdue_probe.hpp"
 #include "topology/analysis.hpp"
 #include "topology/failure_detector.hpp"
 #include "topology/recovery/intermediate_master_recovery.hpp"
@@ -16,17 +17,23 @@
 
 namespace topology::supervisor {
 
-// When a planned operation last had each server to itself, by this node's clock; the maximum while it still has.
-// For a holder of acknowledged commits, also when an operation or a recovery last read it.
-using OperationTimes = std::map<InstanceKey, SystemTime>;
+// The last change that this leader has made on a server. An operation's reading of a relay log counts as a change,
+// because it also makes earlier probes outdated.
+struct LastChange {
+  SystemTime at{};                   // by this node's clock
+  bool is_in_progress = false;       // an operation has an exclusive lock on the server
+  bool is_promotion = false;         // until a later probe has succeeded
+  std::set<ClusterId> awaited_by{};  // a recovery of these clusters first waits for a later probe
+};
+using LastChanges = std::map<InstanceKey, LastChange>;
 
 // One moment of the fleet. Topology and annotations are not null.
 struct FleetView {
   std::shared_ptr<const Topology> topology;
   AnnotationsPtr annotations;
   SystemTime now{};
-  std::shared_ptr<const ClusterRecords> records{};      // the present ones; may be null
-  std::shared_ptr<const OperationTimes> operated_at{};  // likewise
+  std::shared_ptr<const ClusterRecords> records{};  // the present ones; may be null
+  std::shared_ptr<const LastChanges> changes{};     // likewise
   std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
   bool are_recoveries_disabled = false;  // as the global switch was last read
 
@@ -40,8 +47,15 @@ struct FleetView {
     return supervisor::note_on(*notes, server);
   }
 
-  [[nodiscard]] bool was_operated_since(const InstanceKey& server, SystemTime time) const {
-    return operated_at && operated_at->contains(server) && operated_at->at(server) >= time;
+  // The maximum while a change is in progress.
+  [[nodiscard]] SystemTime changed_at(const InstanceKey& server) const {
+    if (!changes || !changes->contains(server)) return SystemTime::min();
+    return changes->at(server).is_in_progress ? SystemTime::max() : changes->at(server).at;
+  }
+
+  // Null until the server has answered a probe that began after its last change.
+  [[nodiscard]] const Node* current_probe(const InstanceKey& server) const {
+    return probe_since(*topology, server, changed_at(server));
   }
 
   // An empty one if the cluster has none.

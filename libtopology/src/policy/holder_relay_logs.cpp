@@ -19,15 +19,6 @@ const Node* measured_node(const Topology& topology, const InstanceKey& key) {
   return index && topology.node(*index).instance() != nullptr ? &topology.node(*index) : nullptr;
 }
 
-// Null unless the server answers, and no operation has read it since.
-const Observation* current_probe(const FleetView& view, const Topology& topology, const InstanceKey& key) {
-  const auto* const node = measured_node(topology, key);
-  const auto* const seen = node == nullptr ? nullptr : node->observation.get();
-  return seen != nullptr && seen->check.last_check_valid && !view.was_operated_since(key, seen->check.last_attempted)
-             ? seen
-             : nullptr;
-}
-
 std::set<InstanceKey> servers_to_check(const CommitHolders& holders, const Topology& topology, const Node& master) {
   std::set<InstanceKey> keys(holders.in_baseline.begin(), holders.in_baseline.end());
   for (const auto& holder : holders.replicas) {
@@ -70,7 +61,8 @@ void note_restarts(ClusterRecord& record, const FleetView& view, const Topology&
   }
   const auto logged = recovery::pinged_set(pings.back());
   for (const auto& holder : std::vector(record.holders.replicas)) {
-    const auto* const seen = current_probe(view, earlier, holder.key);
+    const auto* const node = probe_since(earlier, holder.key, view.changed_at(holder.key));
+    const auto seen = node == nullptr ? nullptr : node->observation;
     if (seen != nullptr && !logged.empty() && seen->instance->started > holder.started + start_tolerance &&
         seen->check.last_seen < pings[pings.size() - 2].at) {
       record.observe(recovery::term::Restarted{master->observation->instance, observed_state(*seen->instance), logged});
@@ -88,7 +80,8 @@ void follow_relay_logs(ClusterRecord& record, const FleetView& view, const Judge
   const auto& check = master->observation->check;
   const bool is_unreachable = !check.last_check_valid && check.last_checked != SystemTime();
   for (const auto& key : servers_to_check(record.holders, topology, *master)) {
-    const auto* const seen = current_probe(view, topology, key);
+    const auto* const node = view.current_probe(key);
+    const auto seen = node == nullptr ? nullptr : node->observation;
     if (seen != nullptr && (is_unreachable || record.holders.is_in_baseline(key))) {
       const bool has_ended = is_unreachable && judgement != nullptr && judgement->is_refused &&
                              !check.partial_success && seen->check.last_attempted > check.last_checked;

@@ -9,15 +9,6 @@ namespace topology::supervisor {
 
 namespace {
 
-// Null unless the replica has answered a probe since it was last changed.
-const Node* probed_replica(const InstanceKey& key, const FleetView& view) {
-  const auto index = view.topology->find(key);
-  const auto* const check = index ? &view.topology->node(*index).observation->check : nullptr;
-  return check != nullptr && check->last_check_valid && !view.was_operated_since(key, check->last_attempted)
-             ? &view.topology->node(*index)
-             : nullptr;
-}
-
 // For an Instance or a ServerState.
 bool is_still_interrupted(const auto& server, const ReplicaProcess& process) {
   const auto* const channel = server.channels.size() == 1 ? &server.channels.front() : nullptr;
@@ -30,7 +21,7 @@ bool is_still_interrupted(const auto& server, const ReplicaProcess& process) {
 
 void follow_interrupted_replicas(ClusterRecord& record, const FleetView& view) {
   std::erase_if(record.interrupted, [&](const ReplicaProcess& each) {
-    const auto* const node = probed_replica(each.key, view);
+    const auto* const node = view.current_probe(each.key);
     return node == nullptr ? !view.topology->find(each.key) : !is_still_interrupted(*node->instance(), each);
   });
 }
@@ -40,7 +31,7 @@ std::vector<Repair> start_interrupted_replicas(const ClusterState& cluster) {
   const auto& view = cluster.view;
   std::vector<Repair> repairs;
   for (const auto& process : record.interrupted) {
-    const auto* const node = probed_replica(process.key, view);
+    const auto* const node = view.current_probe(process.key);
     if (cluster.readings.is_in_flux || node == nullptr || !is_still_interrupted(*node->instance(), process)) {
       continue;
     }

@@ -261,7 +261,7 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
     }
     const auto* const channel = check.last_check_valid ? node.instance()->primary_channel() : nullptr;
     if (channel == nullptr || (channel->last_sql_errno == 0 && !notes.contains(node.key())) ||
-        view.was_operated_since(node.key(), check.last_attempted)) {
+        view.current_probe(node.key()) == nullptr) {
       continue;
     }
     auto& note = notes[node.key()];

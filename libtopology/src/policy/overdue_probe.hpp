@@ -1,7 +1,7 @@
 // Tells how current the latest probe of a server is.
 #pragma once
 
-#include "topology/observation.hpp"
+#include "topology/topology.hpp"
 
 namespace topology::supervisor {
 
@@ -13,9 +13,14 @@ namespace topology::supervisor {
                                                                               std::chrono::milliseconds(1500);
 }
 
-// A probe that has merely ended after a change may have read the server before it.
-[[nodiscard]] inline bool is_probed_since(const Observation& server, SystemTime change) {
-  return server.check.last_check_valid && server.check.last_attempted > change;
+// Null unless the server has answered a probe that began after that time. A probe that has merely ended after a change
+// may have read the server before it.
+[[nodiscard]] inline const Node* probe_since(const Topology& topology, const InstanceKey& server, SystemTime time) {
+  const auto index = topology.find(server);
+  const auto* const node = index ? &topology.node(*index) : nullptr;
+  const bool is_later = node != nullptr && node->instance() != nullptr && node->observation->check.last_check_valid &&
+                        node->observation->check.last_attempted > time;
+  return is_later ? node : nullptr;
 }
 
 }  // namespace topology::supervisor

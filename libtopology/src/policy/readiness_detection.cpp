@@ -49,8 +49,7 @@ std::optional<ReadinessPoint> unrecognized_writer(const Node& master, const Flee
   }
   for (const auto index : master.replicas) {
     const auto& node = view.topology->node(index);
-    if (!node.observation->check.last_check_valid || node.instance()->read_only ||
-        view.was_operated_since(node.key(), node.observation->check.last_attempted)) {
+    if (view.current_probe(node.key()) == nullptr || node.instance()->read_only) {
       continue;
     }
     const auto state = recovery::observed_state(*node.instance());

@@ -80,7 +80,7 @@ struct Declared {
   void check_relay_logs() {
     const FleetView view{.topology = std::make_shared<const Topology>(fleet.build()),
                          .annotations = {},
-                         .operated_at = std::make_shared<const OperationTimes>(operated_at)};
+                         .changes = std::make_shared<const LastChanges>(changes)};
     follow_relay_logs(record, view);
     record = decode_cluster_record(encode(record)).value();
   }
@@ -93,7 +93,7 @@ struct Declared {
     finding.cluster.id = topology_test::cluster(*topology, "db1").id;
     const FleetView view{topology, std::make_shared<const Annotations>(), topology_test::now,
                          std::make_shared<const ClusterRecords>(ClusterRecords{{finding.cluster.id, record}}),
-                         std::make_shared<const OperationTimes>(operated_at)};
+                         std::make_shared<const LastChanges>(changes)};
     return observed_master_failure(view, {finding, policy, std::nullopt, pings, {}, is_master_refusing}, order);
   }
 
@@ -112,7 +112,7 @@ struct Declared {
   Durability durability = Durability::wait;
   SupervisorPolicy policy;
   ClusterRecord record;
-  OperationTimes operated_at;
+  LastChanges changes;
   MasterPings pings;
   bool db3_keeps_receiving = false;
   bool is_master_refusing = false;
@@ -363,7 +363,7 @@ TEST_CASE_METHOD(OnlyCopy, "A failover waits for a relay log that was deleted un
 TEST_CASE_METHOD(OnlyCopy, "A failover needs only the recorded content of a deleted relay log") {
   SECTION("an operation has read it, after the last probe") {
     read_in_operation();
-    operated_at[key("db3")] = topology_test::now + 1s;
+    changes[key("db3")].at = topology_test::now + 1s;
     channel().io_thread = ThreadState::running;
     check_relay_logs();
     delete_relay_log();

@@ -263,7 +263,7 @@ void Controller::add_evidence(AnalysisEvidence& evidence) const {
   evidence.commit_stalls.merge(inspection_->commit_stalls());
   for (const auto& [cluster, record] : *context_.records) {
     if (auto text = describe_lowered_semi_sync(record);
-        !text.empty() && !context_.fence_list->may_be_deposed(record.master)) {
+        !text.empty() && context_.fence_list->role_of(record.master) < MasterRole::old) {
       evidence.lowered_semi_sync.emplace(record.master, std::move(text));
     }
   }

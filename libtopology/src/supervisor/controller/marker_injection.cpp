@@ -47,7 +47,7 @@ asio::awaitable<void> MarkerInjection::inject(std::shared_ptr<MarkerInjection> s
   }
   const bool leads = co_await lease.may_act();
   if (!leads || context.activities.must_wait(Work::marker, cluster) ||
-      context.fence_list->may_be_deposed(master->key)) {
+      context.fence_list->role_of(master->key) >= MasterRole::old) {
     co_return;
   }
   mysql::Change marker = mysql::WriteMarker{

@@ -49,14 +49,13 @@ bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
 RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetView& view) {
   follow_notes(keeper_.notes(), cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
-  if (master == nullptr || context_.activities.is_new_master(master->key())) {
+  if (master == nullptr || context_.activities.role_of(master->key()) == MasterRole::promoted) {
     co_return;
   }
   probe_last_replicas(*master, view, context_.discovery);
-  if (context_.fence_list->may_be_deposed(master->key())) {
+  if (const auto role = context_.fence_list->role_of(master->key()); role >= MasterRole::old) {
     // A forced failover may take long to reach its fence, and the master may fail first.
-    if (!context_.activities.is_being_replaced(master->key()) ||
-        context_.activities.must_wait(Work::term_review, cluster.id)) {
+    if (role != MasterRole::being_replaced || context_.activities.must_wait(Work::term_review, cluster.id)) {
       co_return;
     }
   } else if (!context_.activities.must_wait(Work::record_update, cluster.id)) {
@@ -121,15 +120,13 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
   }
   // A promotion removes the channel from the last probe, whether or not it could remove it from the server.
   record.has_former_source =
-      record.has_former_source && (master.instance()->is_replica() ||
-                                   view.was_operated_since(master.key(), master.observation->check.last_attempted));
+      record.has_former_source && (master.instance()->is_replica() || view.current_probe(master.key()) == nullptr);
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), context_.policy.durability(cluster));
-  const auto is_changing = [&](const InstanceKey& replica) {
-    return view.was_operated_since(replica, SystemTime::max());
-  };
+  const auto is_changing = [&](const InstanceKey& replica) { return view.changed_at(replica) == SystemTime::max(); };
   records_[cluster.id] =
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
+  keeper_.index_members(cluster.id);
 }
 
 // After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
@@ -147,8 +144,8 @@ void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetVie
   }
   const auto clusters = topology.clusters();
   const auto holder = std::ranges::find(clusters, cluster, &Cluster::id);
-  if (record.successor ||
-      (holder != clusters.end() && context_.fence_list->may_be_deposed(topology.node(holder->root).key()))) {
+  if (record.successor || (holder != clusters.end() &&
+                           context_.fence_list->role_of(topology.node(holder->root).key()) >= MasterRole::old)) {
     context_.discovery.note_successor(cluster, writer->key());
   }
 }
@@ -160,16 +157,12 @@ void RecordUpdates::distrust_first_probes(const ClusterRecord& record, const Top
     const auto* const seen = index ? earlier.node(*index).observation.get() : nullptr;
     if (seen != nullptr && seen->check.last_checked != SystemTime() &&
         (!seen->check.last_check_valid || is_overdue(*seen, context_.policy.analysis.view.poll_interval, view.now))) {
-      auto& time = (*context_.operated_at)[replica.key];
-      time = std::max(time, view.now);
+      context_.activities.record_change(replica.key);
     }
   }
 }
 
 void RecordUpdates::check_holders(const FleetView& view) {
-  for (auto& [server, time] : *context_.operated_at) {  // the clock may have been set back
-    time = time == SystemTime::max() ? time : std::min(time, view.now);
-  }
   const auto earlier = std::exchange(checked_topology_, view.topology);
   for (auto& [cluster, record] : records_) {
     distrust_first_probes(record, *earlier, view);
@@ -212,8 +205,9 @@ void RecordUpdates::record_members(const InstanceKey& server) {
   const auto& cluster = topology->cluster_of(topology->node(*index));
   const auto* const master = serving_master(*topology, cluster);
   if (master != nullptr && !context_.activities.must_wait(Work::record_update, cluster.id) &&
-      !context_.fence_list->may_be_deposed(master->key())) {
+      context_.fence_list->role_of(master->key()) < MasterRole::old) {
     follow_members(records_[cluster.id].members, cluster, *topology);
+    keeper_.index_members(cluster.id);
   }
 }
 
@@ -259,7 +253,10 @@ void RecordUpdates::purge(const FleetView& view) {
 RecordUpdates::Task RecordUpdates::update_losses(const FleetView& view,
                                                  const std::function<bool(const InstanceKey&)>& awaits_move) {
   auto commands = follow_lost_downtimes(keeper_.notes(), view, context_.policy.lost_instances_downtime);
-  for (const auto& key : found_again(view, std::bind_front(&FenceList::is_replaced, context_.fence_list))) {
+  const auto is_replaced = [this](const InstanceKey& server) {
+    return context_.fence_list->role_of(server) >= MasterRole::old_unfenced;
+  };
+  for (const auto& key : found_again(view, is_replaced)) {
     // A running recovery may be replacing the master that it follows.
     if (awaits_move(key) || context_.activities.must_wait(Work::old_master_check, view.note_on(key).lost->cluster)) {
       continue;

@@ -3,7 +3,6 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
-#include "policy/overdue_probe.hpp"
 #include "policy/read_only_masters.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/state/job_list.hpp"
@@ -14,11 +13,6 @@ namespace topology::supervisor {
 
 using namespace std::chrono_literals;
 
-bool TermReviews::has_answered(const std::shared_ptr<const Observation>& seen) const {
-  return seen && seen->instance && seen->check.last_check_valid &&
-         !is_overdue(*seen, context_.policy.analysis.view.poll_interval, std::chrono::system_clock::now());
-}
-
 void TermReviews::consider(const ClusterId& cluster, const Topology& topology, const Node& writer) {
   const auto& record = context_.records->at(cluster);
   const auto term = record.term();
@@ -26,9 +20,6 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   for (const auto& holder : term.holders.replicas) {
     replicas.insert(holder.key);
   }
-  const auto answers = [this](const InstanceKey& replica) {
-    return has_answered(context_.discovery.observation(replica));
-  };
   // Operations do not suspend the reviews: one may take long, and the master may fail meanwhile.
   if (context_.activities.must_wait(Work::term_review, cluster) || unseen_successor_of(writer, record, topology)) {
     return;
@@ -36,7 +27,8 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   std::size_t connected = 0;
   for (const auto index : replicas_on_any_channel(writer)) {
     replicas.insert(topology.node(index).key());
-    connected += recovery::is_acknowledging(topology.node(index)) && answers(topology.node(index).key()) ? 1 : 0;
+    connected +=
+        recovery::is_acknowledging(topology.node(index)) && context_.live_probe(topology.node(index).key()) ? 1 : 0;
   }
   const auto ping = context_.monitor.detector().last_seen(term.writer);
   const auto clients = (ping ? ping->semi_sync : writer.instance()->semi_sync).master_clients;
@@ -48,13 +40,12 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   });
   recovery::term::Review guess{.clients = clients, .writer = writer.observation->instance};
   for (const auto& key : replicas) {
-    if (const auto seen = context_.discovery.observation(key); has_answered(seen)) {
-      guess.before.push_back(recovery::observed_state(*seen->instance));
+    if (const auto seen = context_.live_probe(key)) {
+      guess.before.push_back(recovery::observed_state(*seen));
     }
   }
   for (const auto& key : record.members) {  // the probes of a dead server are up to half a minute apart
-    const auto seen = context_.discovery.observation(key);
-    if (seen && !has_answered(seen) &&
+    if (context_.discovery.observation(key) && !context_.live_probe(key) &&
         (connected <= record.wait_count.wanted || clients > connected || term.find(key) != nullptr)) {
       context_.discovery.discover_later(key);
     }
@@ -71,13 +62,13 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
 
 // A server is waited for only until its probe has failed or is overdue; consider() has it probed again.
 TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<ServerState>& readings) {
-  auto seen = context_.discovery.observation(replica);
+  const auto seen = context_.discovery.observation(replica);
   const auto is_listed = [&] {
     const auto term = context_.keeper->find(replica);
     return term && term->find(replica) != nullptr;
   };
   if (!seen || context_.is_silent(replica) ||
-      !(has_answered(seen) || (seen->check.last_checked == SystemTime() && is_listed()))) {
+      !(seen->check.last_check_valid || (seen->check.last_checked == SystemTime() && is_listed()))) {
     co_return;
   }
   ProbeGroup probes(context_, 1h);  // the probe has its own timeout
@@ -85,9 +76,8 @@ TermReviews::Task TermReviews::read_replica(InstanceKey replica, std::vector<Ser
   while (probes.is_pending() && !context_.is_silent(replica)) {
     co_await probes.wait(100ms);
   }
-  seen = context_.discovery.observation(replica);
-  if (probes.has_ended() && has_answered(seen)) {
-    readings.push_back(recovery::observed_state(*seen->instance));
+  if (const auto probe = context_.live_probe(replica); probe && probes.has_ended()) {
+    readings.push_back(recovery::observed_state(*probe));
   }
 }
 
@@ -108,7 +98,7 @@ boost::asio::awaitable<std::optional<recovery::term::Review>> TermReviews::take_
   recovery::term::Review review;
   co_await read_replicas(replicas, review.before);
   auto seen = co_await context_.discovery.inspect(writer);
-  if (has_answered(seen)) {
+  if (seen && seen->check.last_check_valid) {
     review.clients = seen->instance->semi_sync.master_clients;
     // A failover would take a retired replica that the last ping still counts for an unknown one.
     const auto ping = context_.monitor.detector().last_seen(writer);
@@ -118,7 +108,7 @@ boost::asio::awaitable<std::optional<recovery::term::Review>> TermReviews::take_
     co_await pause_for(pause);
     seen = co_await context_.discovery.inspect(writer);
   }
-  if (!has_answered(seen) || seen->instance->read_only) {
+  if (!seen || !seen->check.last_check_valid || seen->instance->read_only) {
     co_return std::nullopt;
   }
   review.writer = seen->instance;
@@ -151,18 +141,18 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
   const auto view = self->context_.view();
   const bool is_recovering = was_recovering || !self->context_.activities.is_idle(cluster);
   // An operation or recovery stores a lower count before it changes the writer.
-  if ((is_recovering || view.was_operated_since(term.writer, begun_at)) &&
+  if ((is_recovering || view.changed_at(term.writer) >= begun_at) &&
       guaranteed_copies(readings->writer->semi_sync) != term.holders.wait_count) {
     co_return;
   }
   for (const auto& replica : replicas) {
     const auto seen = self->context_.discovery.observation(replica);
-    const bool answers = self->has_answered(seen);
+    const bool answers = self->context_.live_probe(replica) != nullptr;
     if (!answers && seen && seen->instance && seen->instance->semi_sync.replica_enabled) {
       readings->silent.push_back({replica, seen->instance->started});
     }
     const bool is_changing =
-        is_recovering || self->context_.jobs->changes(replica) || view.was_operated_since(replica, begun_at);
+        is_recovering || self->context_.jobs->changes(replica) || view.changed_at(replica) >= begun_at;
     const bool may_have_role =
         answers &&
         (is_recovering || seen->instance->semi_sync.replica_enabled || seen->instance->semi_sync.replica_status ||

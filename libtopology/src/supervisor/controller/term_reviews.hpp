@@ -18,7 +18,6 @@ class TermReviews : public std::enable_shared_from_this<TermReviews> {
  private:
   using Task = boost::asio::awaitable<void>;
 
-  [[nodiscard]] bool has_answered(const std::shared_ptr<const Observation>& seen) const;
   static Task review(std::shared_ptr<TermReviews> self, ClusterId cluster, std::set<InstanceKey> replicas);
   boost::asio::awaitable<std::optional<recovery::term::Review>> take_readings(InstanceKey writer,
                                                                               std::set<InstanceKey> replicas);

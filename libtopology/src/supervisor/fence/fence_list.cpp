@@ -26,6 +26,11 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
   return std::max(shortest, std::chrono::milliseconds(4 * rank));
 }
 
+struct FenceHistory {
+  std::vector<Recovery> recoveries;    // the latest ones
+  std::vector<DeposedMaster> masters;  // see deposed_masters()
+};
+
 Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& view) {
   auto recoveries = view.recoveries({.page = {0, most_recoveries}});
   if (!recoveries) {
@@ -45,18 +50,6 @@ Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& v
 
 }  // namespace
 
-asio::awaitable<Result<FenceHistory>> FenceList::read_stored() const {
-  const bool has_records = co_await context_.keeper->load();
-  if (!has_records) {
-    co_return make_error(Errc::busy, "the state cannot be read");
-  }
-  const auto question = [noted = noted_as_deposed(*context_.notes)](StoreView& view) {
-    return read_history(noted, view);
-  };
-  auto history = co_await context_.store.ask(question);
-  co_return history;
-}
-
 void FenceList::start() {
   context_.tasks.spawn_loop("check of the fence list", [self = shared_from_this()] { return run(self); });
 }
@@ -75,7 +68,17 @@ asio::awaitable<bool> FenceList::load() {
     co_return true;
   }
   [[maybe_unused]] const auto recoveries = co_await context_.read_global_switch();
-  const auto history = co_await read_stored();
+  Result<FenceHistory> history = make_error(Errc::busy, "the state cannot be read");
+  const bool has_records = co_await context_.keeper->load();
+  if (has_records) {
+    const auto question = [noted = noted_as_deposed(*context_.notes)](StoreView& view) {
+      return read_history(noted, view);
+    };
+    history = co_await context_.store.ask(question);
+  }
+  if (loaded_) {  // by another caller meanwhile
+    co_return true;
+  }
   if (!history) {
     context_.log.warning({}, "cannot read which old masters must be fenced: {}; retrying", history.error().message());
     co_return false;
@@ -85,6 +88,9 @@ asio::awaitable<bool> FenceList::load() {
   for (auto master : history->masters) {
     if (master.rival_since == SystemTime() && !master.is_settled) {  // the time has been purged with its recovery
       master.rival_since = view.now;
+    }
+    if (master.is_settled) {
+      settled_.emplace(master.key, master);
     }
     if ((!master.is_settled || master.rival_since > view.now - address_reserved_for) &&
         watch_of(master.key) == nullptr) {
@@ -129,6 +135,11 @@ void FenceList::add_one(const DeposedMaster& server) {
     end_rivalry(server.key);
     end_rivalry(server.successor);
   }
+  for (auto& [key, known] : settled_) {
+    if (server.is_replaced && known.cluster_id == server.cluster_id) {
+      known.follow(server);
+    }
+  }
   bool is_known = false;
   for (const auto& watch : watches_) {
     auto& known = watch->master();
@@ -164,11 +175,6 @@ void FenceList::end_rivalry(const InstanceKey& instance) {
   }
 }
 
-bool FenceList::is_rival(const InstanceKey& instance) const {
-  return std::ranges::any_of(
-      watches_, [&](const Watch& watch) { return watch->master().rival_since && watch->master().key == instance; });
-}
-
 void FenceList::update_rivals(const Topology& topology) {
   const auto now = std::chrono::system_clock::now();
   for (const auto& watch : watches_) {
@@ -179,7 +185,13 @@ void FenceList::update_rivals(const Topology& topology) {
   }
 }
 
+void FenceList::record_settlement(DeposedMaster server) {
+  server.is_settled = true;
+  settled_[server.key] = server;
+}
+
 void FenceList::remove(const InstanceKey& instance) {
+  settled_.erase(instance);
   if (auto* const watch = watch_of(instance)) {
     watch->end_note();
     watch->retire();
@@ -220,6 +232,14 @@ std::vector<DeposedMaster> FenceList::all() const {
   return masters;
 }
 
+std::vector<DeposedMaster> FenceList::with_settled() const {
+  auto masters = all();
+  for (const auto& [key, master] : settled_) {
+    masters.push_back(master);
+  }
+  return masters;
+}
+
 std::vector<OldMaster> FenceList::readings() const {
   std::vector<OldMaster> masters;
   for (const auto& watch : watches_) {
@@ -252,14 +272,18 @@ std::unordered_set<InstanceKey> FenceList::successors(const Topology& topology) 
   return keys;
 }
 
-bool FenceList::is_replaced(const InstanceKey& server) const {
-  return context_.activities.is_being_replaced(server) || is_rival(server);
-}
-
-bool FenceList::may_be_deposed(const InstanceKey& instance) const {
-  const auto* const watch = watch_of(instance);
-  return context_.activities.is_being_replaced(instance) || !loaded_ || is_rival(instance) ||
-         (watch != nullptr && !watch->has_lost_address()) || context_.jobs->pending_successor(instance);
+MasterRole FenceList::role_of(const InstanceKey& server) const {
+  const auto running = context_.activities.role_of(server);
+  const auto is_unfenced = [&](const Watch& each) {
+    return each->master().rival_since && each->master().key == server;
+  };
+  if (running == MasterRole::being_replaced || std::ranges::any_of(watches_, is_unfenced)) {
+    return std::max(running, MasterRole::old_unfenced);
+  }
+  const auto* const watch = watch_of(server);
+  const bool is_old =
+      !loaded_ || (watch != nullptr && !watch->has_lost_address()) || context_.jobs->pending_successor(server);
+  return is_old ? MasterRole::old : running;
 }
 
 std::string FenceList::reason_not_to_replace(const InstanceKey& master) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <map>
 #include <memory>
 #include <optional>
 #include <unordered_set>
@@ -12,11 +13,6 @@
 #include "topology/supervisor/policy.hpp"
 
 namespace topology::supervisor {
-
-struct FenceHistory {
-  std::vector<Recovery> recoveries;    // the latest ones
-  std::vector<DeposedMaster> masters;  // see deposed_masters()
-};
 
 // Within a second of answering again, an old master loses its client sessions and becomes read-only. The record of its
 // cluster names it, so a new leader continues the fence. The fence ends when an operator makes the server writable, or
@@ -33,8 +29,6 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
 
   // Reads the list from the state, once. False if the state cannot be read.
   [[nodiscard]] boost::asio::awaitable<bool> load();
-  // Reads the stored list, with the old masters that have rejoined or were released, as far as the history has them.
-  [[nodiscard]] boost::asio::awaitable<Result<FenceHistory>> read_stored() const;
   void start();
   void stop();
   // Adds the servers that deposed_by() names, at the promotion and again at the end of a recovery. Their watches start
@@ -45,13 +39,15 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   void add_demoted(const ClusterId& cluster, const InstanceKey& master, const InstanceKey& successor);
   // Ends the fence of a server that a recovery has given a place in its cluster.
   void remove(const InstanceKey& instance);
-  // See DeposedMaster::rival_since. This may end before the fence does, or after it.
-  [[nodiscard]] bool is_rival(const InstanceKey& instance) const;
+  // Call it when the server has rejoined or is released.
+  void record_settlement(DeposedMaster server);
   void update_rivals(const Topology& topology);
   // Null unless the server is fenced. The pointer is valid until the next suspension.
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
   [[nodiscard]] std::vector<DeposedMaster> all() const;
-  // The same, with what each of them needs.
+  // Also the old masters that have rejoined or were released.
+  [[nodiscard]] std::vector<DeposedMaster> with_settled() const;
+  // all(), with what each of them needs.
   [[nodiscard]] std::vector<OldMaster> readings() const;
   // Has the server read again after a change, if it is on the list.
   void read_again(const InstanceKey& instance);
@@ -59,10 +55,8 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   [[nodiscard]] std::optional<InstanceKey> successor_of(const InstanceKey& instance) const;
   // The successors of all fenced servers.
   [[nodiscard]] std::unordered_set<InstanceKey> successors(const Topology& topology) const;
-  // Whether the server's recovery is running, or it has been replaced and could still be mistaken for the master.
-  [[nodiscard]] bool is_replaced(const InstanceKey& server) const;
-  // Whether another server has taken its place, or may have. True also until the list has been loaded.
-  [[nodiscard]] bool may_be_deposed(const InstanceKey& server) const;
+  // At least `old` until the list has been loaded.
+  [[nodiscard]] MasterRole role_of(const InstanceKey& server) const;
   // Why promoting one of its replicas would make a second master; "" unless it is an old master.
   [[nodiscard]] std::string reason_not_to_replace(const InstanceKey& master) const;
 
@@ -78,6 +72,7 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   Context& context_;
   boost::asio::steady_timer timer_;
   std::vector<Watch> watches_;  // the server that was replaced last comes first
+  std::map<InstanceKey, DeposedMaster> settled_;
   bool loaded_ = false;
 };
 

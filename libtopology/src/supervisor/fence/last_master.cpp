@@ -12,22 +12,6 @@
 namespace topology::supervisor {
 namespace {
 
-// Finds the record that lists the member. The record of its present cluster comes first.
-const ClusterRecords::value_type* record_with(const InstanceKey& member, const FleetView& view) {
-  const auto index = view.topology->find(member);
-  if (!index || !view.records) {
-    return nullptr;
-  }
-  const auto has_master = [](const auto& each) { return each.second.last_writer().is_valid(); };
-  auto found = view.records->find(view.topology->cluster_of(view.topology->node(*index)).id);
-  if (found == view.records->end() || !has_master(*found)) {
-    found = std::ranges::find_if(*view.records, [&](const auto& each) {
-      return has_master(each) && std::ranges::binary_search(each.second.members, member);
-    });
-  }
-  return found == view.records->end() ? nullptr : &*found;
-}
-
 // The cluster's id may have gone with replicas that have left the master.
 recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& context) {
   const auto view = context.view();
@@ -35,7 +19,7 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& conte
   if (!index || view.topology->node(*index).master) {
     return {};
   }
-  const auto* const recorded = record_with(server, view);
+  const auto* const recorded = context.keeper->record_of(server);
   Finding finding;
   finding.key = server;
   finding.cluster.id = recorded != nullptr && recorded->second.last_writer() == server
@@ -47,8 +31,8 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& conte
 
 std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& member, Context& context) {
   const auto view = context.view();
-  const auto* const recorded = record_with(member, view);
-  if (recorded == nullptr) {
+  const auto* const recorded = context.keeper->record_of(member);
+  if (recorded == nullptr || view.find(member) == nullptr) {
     return std::nullopt;
   }
   const auto& [cluster, record] = *recorded;
@@ -74,7 +58,7 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
     const auto index = view.topology->find(key);
     const auto* const node = index ? &view.topology->node(*index) : nullptr;
     if (node != nullptr && node->instance() != nullptr && !node->master && key != finding.key &&
-        !context.fence_list->may_be_deposed(key) && std::ranges::count(last.replicas, key) == 0) {
+        context.fence_list->role_of(key) < MasterRole::old && std::ranges::count(last.replicas, key) == 0) {
       last.replicas.push_back(key);
     }
   }
@@ -128,8 +112,8 @@ void add_records(operations::Options& options, Context& context) {
 // The fence list decides about old masters and their successors.
 Departure describe_departure(const InstanceKey& server, const Context& context) {
   const auto view = context.view();
-  const auto* const recorded = record_with(server, view);
-  if (recorded == nullptr || context.fence_list->may_be_deposed(server)) {
+  const auto* const recorded = context.keeper->record_of(server);
+  if (recorded == nullptr || view.find(server) == nullptr || context.fence_list->role_of(server) >= MasterRole::old) {
     return {};
   }
   const auto& master = recorded->second.last_writer();
@@ -142,7 +126,7 @@ Departure describe_departure(const InstanceKey& server, const Context& context) 
     return describe_possible_successor(recorded->second, node, view);
   }
   const bool was_promoted = context.fence_list->successor_of(master) == server ||
-                            context.activities.is_new_master(server) ||
+                            context.activities.role_of(server) == MasterRole::promoted ||
                             (node.instance() != nullptr && !node.instance()->read_only);
   if (master == server || was_promoted || node.master) {
     return {};

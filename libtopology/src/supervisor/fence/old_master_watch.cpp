@@ -11,6 +11,7 @@
 #include "operations/events.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "supervisor/fence/evidence.hpp"
+#include "supervisor/fence/fence_list.hpp"
 #include "supervisor/fence/refusal_check.hpp"
 #include "supervisor/fence/rejoin_options.hpp"
 #include "supervisor/state/job_list.hpp"
@@ -392,6 +393,7 @@ void OldMasterWatch::set_reading(OldMasterReading reading) {
 asio::awaitable<void> OldMasterWatch::settle(Settlement settlement, std::string message) {
   over_ = true;
   end_note();
+  context_.fence_list->record_settlement(master_);
   auto step = settlement_remark(master_, settlement, message);
   co_await record(std::move(step));  // until then a restart or a new leader would fence it again
   if (settlement == Settlement::rejoined) {

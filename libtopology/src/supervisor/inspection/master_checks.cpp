@@ -203,7 +203,7 @@ bool has_no_receiver(const Node& replica, const Node& master, Context& context) 
            (channel.source == master.key() || channel.source_server_id == master.instance()->server_id);
   };
   return std::ranges::none_of(replica.instance()->channels, may_receive) &&
-         !context.view().was_operated_since(replica.key(), check.last_attempted);
+         context.view().changed_at(replica.key()) < check.last_attempted;
 }
 
 bool is_connecting(const Node& replica) {

@@ -1,5 +1,4 @@
 // Decides when a planned operation may begin, and when it must give way.
-#include "core/cluster_identity.hpp"
 #include "core/pause.hpp"
 #include "engine/operation.hpp"
 #include "supervisor/operations/planned_operations.hpp"
@@ -16,11 +15,12 @@ using std::chrono::steady_clock;
 namespace {
 
 // Until its promotion has ended, the topology shows a successor as the head of a cluster that has split off.
-OperationLocks locks_with_origins(const operations::Request& request, const FleetView& view) {
-  auto locks = locks_of(request, *view.topology);
-  for (const auto& cluster : std::set(locks.clusters)) {
-    if (const ClusterId origin(origin_of(cluster)); locks.shared.contains(view.record_of(origin).last_writer())) {
-      locks.clusters.insert(origin);
+OperationLocks locks_by_records(const operations::Request& request, const Context& context) {
+  auto locks = locks_of(request, *context.discovery.topology());
+  for (const auto& server : locks.shared) {
+    const auto* const recorded = context.keeper->record_of(server);
+    if (recorded != nullptr && recorded->second.last_writer() == server) {
+      locks.clusters.insert(recorded->first);
     }
   }
   return locks;
@@ -103,7 +103,7 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
     if (!is_loaded_) {
       co_await resume_interrupted();
     }
-    job->locks = locks_with_origins(request, context_.view());
+    job->locks = locks_by_records(request, context_);
     if (context_.is_stopped || !is_loaded_) {
       co_return Error{.code = Errc::busy,
                       .context = context_.is_stopped ? "this node no longer leads" : "the state cannot be read",

@@ -286,12 +286,12 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   admit_during_hooks(job, ports);
   auto& report = job.result.report;
   const bool is_resumed = !job.stored.journal.empty();
-  const auto record_time = [&](SystemTime time) {
+  const auto set_in_progress = [&](bool is_in_progress) {
     for (const auto& server : job.locks.exclusive) {
-      (*context_.operated_at)[server] = time;
+      context_.activities.record_change(server).is_in_progress = is_in_progress;
     }
   };
-  record_time(SystemTime::max());
+  set_in_progress(true);
   if (!is_resumed) {
     report = co_await perform(job, std::move(options), std::move(ports));
   } else {
@@ -304,7 +304,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
   }
   co_await record_outcome(job);
   job.has_returned = true;
-  record_time(std::chrono::system_clock::now());
+  set_in_progress(false);
   context_.activities.end_reservation(job.uid);
   for (const auto& statement : report.statements) {
     context_.jobs->record_change(job, statement.server);

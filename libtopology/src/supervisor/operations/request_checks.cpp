@@ -172,11 +172,11 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (!needs_fence_list) {
     co_return Result<void>();
   }
-  const auto history = co_await context_.fence_list->read_stored();
-  if (!history) {
-    co_return history.error();
+  const bool is_loaded = co_await context_.fence_list->load();
+  if (!is_loaded) {
+    co_return make_error(Errc::busy, "the state cannot be read");
   }
-  const auto& masters = history->masters;
+  const auto masters = context_.fence_list->with_settled();
   add_absent_servers(masters, *view.topology, options);
   const auto found = std::ranges::find(masters, request.instance, &DeposedMaster::key);
   if (row->name == "rejoin" && view.note_on(request.instance).copies > 0 && !request.force) {

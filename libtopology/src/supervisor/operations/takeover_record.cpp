@@ -1,9 +1,9 @@
 // Records a takeover in the history when it ends. Until then, the journal of the operation says what is left to do.
 #include "supervisor/operations/takeover_record.hpp"
 
-#include "core/cluster_identity.hpp"
 #include "engine/operation_journal.hpp"
 #include "supervisor/fence/fence_list.hpp"
+#include "supervisor/state/record_keeper.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/recovery/journal.hpp"
 
@@ -33,7 +33,8 @@ Finding takeover_finding(const InstanceKey& master, const Topology& topology, Co
     const auto& own = topology.cluster_of(topology.node(*index));
     const auto candidate = plan == nullptr ? index : topology.find(plan->candidate);
     const auto& other = topology.cluster_of(topology.node(candidate.value_or(*index)));
-    const auto& cluster = other.id == origin_of(own.id) ? other : own;
+    const auto* const recorded = context.keeper->record_of(master);
+    const auto& cluster = recorded != nullptr && recorded->first == other.id ? other : own;
     finding.facts.is_co_master = topology.node(*index).is_co_master;
     finding.cluster = cluster_info(topology, cluster);
     finding.cluster.has_automated_master_recovery = policy.recovers_master(cluster);

@@ -7,7 +7,6 @@
 #include <optional>
 #include <utility>
 
-#include "core/cluster_identity.hpp"
 #include "core/pause.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
@@ -122,7 +121,7 @@ bool ActiveRecoveries::has_just_recovered() const noexcept {
 }
 
 void ActiveRecoveries::record_takeover(const Finding& master, const InstanceKey& successor) {
-  activities_.record_promotion(successor);
+  activities_.record_change(successor).is_promotion = true;
   context_.discovery.note_successor(master.cluster.id, successor);
   context_.fence_list->add_demoted(master.cluster.id, master.key, successor);
   latest_success_ = steady_clock::now();
@@ -187,11 +186,6 @@ void ActiveRecoveries::detach_lost_successors() {
 
 bool ActiveRecoveries::is_backing_off(const Finding& finding) const {
   return pace_.is_resting(backoff_key(finding), steady_clock::now());
-}
-
-bool ActiveRecoveries::answers(const InstanceKey& server) const {
-  const auto seen = context_.discovery.observation(server);
-  return seen && seen->check.last_check_valid;
 }
 
 asio::awaitable<void> ActiveRecoveries::end_backoffs() {
@@ -260,9 +254,9 @@ void ActiveRecoveries::begin(Finding finding) {
 
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
   // A successor that has failed at once may still head a cluster that has split off, and lacks the write term.
-  if (const auto origin = context_.records->find(origin_of(finding.cluster.id));
-      origin != context_.records->end() && origin->second.has_term() && origin->second.last_writer() == finding.key) {
-    finding.cluster.id = origin->first;
+  if (const auto* const recorded = context_.keeper->record_of(finding.key);
+      recorded != nullptr && recorded->second.has_term() && recorded->second.last_writer() == finding.key) {
+    finding.cluster.id = recorded->first;
   }
   if (activities_.must_wait(Work::recovery, finding.cluster.id)) {
     const auto* const other = activities_.recovery_in(finding.cluster.id) != nullptr ? "recovery" : "takeover";
@@ -337,7 +331,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
 // The rest of the failover may wait for a silent replica, which a review can retire meanwhile.
 void ActiveRecoveries::adopt_new_term(const Finding& finding) {
   const auto term = context_.keeper->find(finding.key);
-  if (term && activities_.is_being_replaced(finding.key) &&
+  if (term && activities_.role_of(finding.key) == MasterRole::being_replaced &&
       context_.fence_list->successor_of(finding.key) == term->writer) {
     note_successor(finding.cluster.id, term->writer);
     activities_.recovery_in(finding.cluster.id)->keeps_writer = true;
@@ -365,12 +359,13 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
     pace_.failed(cluster, steady_clock::now());
     const auto silent = context_.monitor.detector().pings(finding.key).silent_replicas;
     auto unread = report.epoch == 0 ? std::vector<InstanceKey>() : replicas_of(finding, *context_.discovery.topology());
-    std::erase_if(unread,
-                  [&](const InstanceKey& each) { return answers(each) && std::ranges::count(silent, each) == 0; });
+    std::erase_if(unread, [&](const InstanceKey& each) {
+      return context_.live_probe(each) && std::ranges::count(silent, each) == 0;
+    });
     const auto view = context_.view();
     // The topology may not show all of these as replicas.
     for (const auto& holder : view.record_of(finding.cluster.id).holders.replicas) {
-      if (report.epoch > 0 && (!answers(holder.key) || context_.is_silent(holder.key))) {
+      if (report.epoch > 0 && !context_.live_probe(holder.key)) {
         unread.push_back(holder.key);
       }
     }
@@ -385,7 +380,7 @@ void ActiveRecoveries::back_off(const Finding& finding, const RecoveryReport& re
 void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& report, bool is_automatic) {
   context_.events.on_recovery_ended(finding, report, is_automatic);
   if (report.successful() && kind_of(finding) != RecoveredKind::intermediate_master) {
-    activities_.record_promotion(*report.successor);
+    activities_.record_change(*report.successor).is_promotion = true;
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::master) {
     note_successor(finding.cluster.id, *report.successor);

@@ -64,7 +64,6 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   void resume(const UnfinishedRecovery& unfinished);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
-  [[nodiscard]] bool answers(const InstanceKey& server) const;
   void adopt_new_term(const Finding& finding);
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);
   [[nodiscard]] RecoveryPace::Evidence evidence_for(const Finding& finding) const;

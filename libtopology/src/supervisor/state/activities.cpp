@@ -21,16 +21,29 @@ RunningRecovery* Activities::recovery_in(const ClusterId& cluster) {
   return found == recoveries_.end() ? nullptr : &found->second;
 }
 
-bool Activities::is_being_replaced(const InstanceKey& server) const {
-  return std::ranges::any_of(recoveries_, [&](const auto& each) { return each.second.replaced == server; });
+LastChange& Activities::record_change(const InstanceKey& server) {
+  auto& change = (*changes_)[server];
+  change.at = std::chrono::system_clock::now();
+  return change;
 }
 
-void Activities::update_promotions(const Topology& topology) {
-  std::erase_if(promoted_, [&](const auto& promoted) {
-    const auto index = topology.find(promoted.first);
-    return index && topology.node(*index).instance() != nullptr &&
-           is_probed_since(*topology.node(*index).observation, promoted.second);
-  });
+void Activities::update_changes(const Topology& topology) {
+  const auto now = std::chrono::system_clock::now();
+  for (auto& [server, change] : *changes_) {
+    change.at = std::min(change.at, now);  // the clock may have been set back
+    if (probe_since(topology, server, change.at) != nullptr) {
+      change.is_promotion = false;
+      change.awaited_by.clear();
+    }
+  }
+}
+
+MasterRole Activities::role_of(const InstanceKey& server) const {
+  if (std::ranges::any_of(recoveries_, [&](const auto& each) { return each.second.replaced == server; })) {
+    return MasterRole::being_replaced;
+  }
+  const auto change = changes_->find(server);
+  return change != changes_->end() && change->second.is_promotion ? MasterRole::promoted : MasterRole::none;
 }
 
 bool Activities::reserve(const std::set<ClusterId>& clusters, const std::string& takeover) {

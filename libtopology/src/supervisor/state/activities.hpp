@@ -1,14 +1,24 @@
-// What is running in each cluster, and which masters it has replaced or promoted.
+// What is running in each cluster, and which servers it has changed.
 #pragma once
 
 #include <map>
 
+#include "policy/failure_scope.hpp"
 #include "policy/interlocks.hpp"
 #include "policy/operation_locks.hpp"
 
 namespace topology::supervisor {
 
 struct Context;
+
+// What a change of master has made of a server. If several roles apply, the last one counts.
+enum class MasterRole {
+  none,
+  promoted,        // it has been made writable, and the topology may still show it as a replica or as read-only
+  old,             // another server has taken its place, or may have
+  old_unfenced,    // likewise, and it could be mistaken for the master; see DeposedMaster::rival_since
+  being_replaced,  // its recovery is running
+};
 
 struct RunningRecovery {
   std::optional<InstanceKey> replaced{};  // the failed server, unless it is only made writable again
@@ -39,19 +49,22 @@ class Activities {
   [[nodiscard]] bool reserve(const std::set<ClusterId>& clusters, const std::string& takeover);
   void end_reservation(const std::string& takeover);
 
-  [[nodiscard]] bool is_being_replaced(const InstanceKey& server) const;
-  // Whether the server has been made writable, and the topology may still show it as a replica or as read-only.
-  [[nodiscard]] bool is_new_master(const InstanceKey& server) const { return promoted_.contains(server); }
-  void record_promotion(const InstanceKey& server) { promoted_[server] = std::chrono::system_clock::now(); }
-  void update_promotions(const Topology& topology);
+  // Makes the server's earlier probes outdated. The caller may add what kind of change it was.
+  LastChange& record_change(const InstanceKey& server);
+  [[nodiscard]] std::shared_ptr<const LastChanges> changes() const { return changes_; }
+  // Ends the marks that wait for a later probe.
+  void update_changes(const Topology& topology);
+
+  // What the running work has made of the server: `none`, `promoted` or `being_replaced`. See FenceList::role_of().
+  [[nodiscard]] MasterRole role_of(const InstanceKey& server) const;
 
   bool is_history_loaded = false;
 
  private:
   const Context& context_;
   std::map<ClusterId, RunningRecovery> recoveries_;
-  std::map<ClusterId, std::string> reserved_;   // with the uid of the takeover
-  std::map<InstanceKey, SystemTime> promoted_;  // with the time of the promotion
+  std::map<ClusterId, std::string> reserved_;  // with the uid of the takeover
+  std::shared_ptr<LastChanges> changes_ = std::make_shared<LastChanges>();
 };
 
 }  // namespace topology::supervisor

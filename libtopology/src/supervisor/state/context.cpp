@@ -26,6 +26,11 @@ bool Context::is_silent(const InstanceKey& server) const {
   return seen && is_overdue(*seen, policy.analysis.view.poll_interval, std::chrono::system_clock::now());
 }
 
+std::shared_ptr<const Instance> Context::live_probe(const InstanceKey& server) const {
+  const auto seen = discovery.observation(server);
+  return seen && seen->check.last_check_valid && !is_silent(server) ? seen->instance : nullptr;
+}
+
 boost::asio::awaitable<void> Context::await_receiver_restarts(std::vector<InstanceKey> replicas) const {
   using namespace std::chrono_literals;
   const auto is_restarting = std::bind_front(&FailureDetector::is_restarting, &monitor.detector());

@@ -36,11 +36,18 @@ struct Context : SupervisorPorts {
 
   [[nodiscard]] FleetView view() const { return view(discovery.topology()); }
   [[nodiscard]] FleetView view(std::shared_ptr<const Topology> topology) const {
-    return {std::move(topology),    store.annotations(), std::chrono::system_clock::now(), records, operated_at, notes,
+    return {std::move(topology),
+            store.annotations(),
+            std::chrono::system_clock::now(),
+            records,
+            activities.changes(),
+            notes,
             are_recoveries_disabled};
   }
   // Whether the server's probe is late, but has not timed out yet. That includes the first probe after an election.
   [[nodiscard]] bool is_silent(const InstanceKey& server) const;
+  // Null unless the server has answered its last probe, and the next one is not late.
+  [[nodiscard]] std::shared_ptr<const Instance> live_probe(const InstanceKey& server) const;
   // Waits for the detector's restarts of receivers: for a few seconds, or until they end on the semi-sync replicas of a
   // write term. The detector's START would undo a STOP that is sent meanwhile, and on MariaDB could delete the relay
   // log.
@@ -60,9 +67,8 @@ struct Context : SupervisorPorts {
   std::shared_ptr<JobList> jobs;
   std::shared_ptr<FenceList> fence_list;
   std::shared_ptr<RecordKeeper> keeper;
-  std::shared_ptr<const ClusterRecords> records;                                     // the keeper's
-  std::shared_ptr<const MemberNotes> notes;                                          // likewise
-  std::shared_ptr<OperationTimes> operated_at = std::make_shared<OperationTimes>();  // by operations and recoveries
+  std::shared_ptr<const ClusterRecords> records;  // the keeper's
+  std::shared_ptr<const MemberNotes> notes;       // likewise
   bool are_recoveries_disabled = false;
   bool is_stopped = false;
 };

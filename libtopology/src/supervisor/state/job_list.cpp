@@ -64,9 +64,7 @@ std::optional<InstanceKey> JobList::pending_successor(const InstanceKey& master)
 }
 
 void JobList::record_change(const PlannedJob& job, const InstanceKey& server) {
-  for (const auto& cluster : job.locks.clusters) {
-    changed_at_[{cluster, server}] = std::chrono::system_clock::now();
-  }
+  context_.activities.record_change(server).awaited_by.insert(job.locks.clusters.begin(), job.locks.clusters.end());
 }
 
 // A recovery takes the replicas from the topology, which must show them where an operation has left them. A member
@@ -79,19 +77,15 @@ asio::awaitable<void> JobList::await_probes(ClusterId cluster) {
     const auto* const node = index ? &view.topology->node(*index) : nullptr;
     if (node != nullptr && node->observation->check.last_check_valid &&
         view.topology->cluster_of(*node).id != cluster) {
-      changed_at_[{cluster, member}] = std::chrono::system_clock::now();
+      context_.activities.record_change(member).awaited_by.insert(cluster);
     }
   }
   std::set<InstanceKey> asked;
   for (const auto deadline = steady_clock::now() + 1s; steady_clock::now() < deadline;) {
-    std::erase_if(changed_at_, [&](const auto& each) {
-      const auto seen = discovery.observation(each.first.second);
-      return !seen || seen->check.last_attempted >= each.second;
-    });
     bool waits = false;
-    for (const auto& each : changed_at_) {
-      const auto& [changed_cluster, server] = each.first;
-      if (changed_cluster == cluster && !context_.monitor.is_dead(server)) {
+    for (const auto& [server, change] : *view.changes) {
+      const auto seen = change.awaited_by.contains(cluster) ? discovery.observation(server) : nullptr;
+      if (seen && seen->check.last_attempted < change.at && !context_.monitor.is_dead(server)) {
         waits = true;
         if (asked.insert(server).second) {
           discovery.discover_later(server);

@@ -43,8 +43,6 @@ class JobList {
 
   Context& context_;
   std::list<JobPtr> jobs_;
-  // When each server was changed, until a later probe; for each cluster that it may have joined or left.
-  std::map<std::pair<ClusterId, InstanceKey>, SystemTime> changed_at_;
 };
 
 }  // namespace topology::supervisor

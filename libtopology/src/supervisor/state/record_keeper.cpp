@@ -32,6 +32,9 @@ asio::awaitable<bool> RecordKeeper::load() {
     }
   }
   records_ = stored_;
+  for (const auto& each : stored_) {
+    index_members(each.first);
+  }
   is_loaded_ = true;
   co_return true;
 }
@@ -104,6 +107,7 @@ RecordKeeper::Done RecordKeeper::save() {
 }
 
 RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
+  index_members(cluster);
   while (writing_.contains(cluster)) {
     co_await wait_on(written_);
   }
@@ -116,6 +120,7 @@ RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
 }
 
 Command RecordKeeper::save_command(const ClusterId& cluster) {
+  index_members(cluster);
   file_notes();
   stored_[cluster].since = Time::max();  // the proposal may fail, so the next save() must find a difference
   return command_for(cluster, records_[cluster]);
@@ -143,25 +148,41 @@ RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(Me
 
 // ---- The write terms ------------------------------------------------------------------------------------------------
 
-// During a promotion the topology splits the cluster, and the parts get other ids.
-const ClusterRecords::value_type* RecordKeeper::record_with_writer(const InstanceKey& member) const {
+void RecordKeeper::index_members(const ClusterId& cluster) {
+  const auto add = [&](const InstanceKey& server) {
+    const auto [first, last] = listed_in_.equal_range(server);
+    if (std::none_of(first, last, [&](const auto& each) { return each.second == cluster; })) {
+      listed_in_.emplace(server, cluster);
+    }
+  };
+  const auto& record = records_[cluster];
+  std::ranges::for_each(record.members, add);
+  add(record.last_writer());
+}
+
+// During a promotion the topology splits the cluster, and the parts get other ids. The write term of a cluster in which
+// work is running therefore comes first, then the record under the server's present id, and then any that lists it.
+const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& server) const {
   const auto topology = context_.discovery.topology();
-  const auto index = topology->find(member);
+  const auto index = topology->find(server);
   const auto own = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
   const auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
-  const auto is_busy = [this](const ClusterId& id) { return context_.activities.has_work(id); };
-  for (const auto& each : records_) {
-    const auto& [cluster, record] = each;
-    if (record.has_term() && (record.last_writer() == member || std::ranges::binary_search(record.members, member)) &&
-        (best == nullptr || (is_busy(cluster) && !is_busy(best->first)))) {
-      best = &each;
+  const auto rank = [&](const ClusterRecords::value_type& each) {
+    const bool is_own = own != records_.end() && &each == &*own;
+    const bool has_term = each.second.has_term();
+    return std::tuple((is_own || has_term) && context_.activities.has_work(each.first), is_own, has_term);
+  };
+  for (auto [each, last] = listed_in_.equal_range(server); each != last; ++each) {
+    const auto found = records_.find(each->second);
+    if (found != records_.end() && found->second.lists(server) && (best == nullptr || rank(*found) > rank(*best))) {
+      best = &*found;
     }
   }
   return best;
 }
 
 const ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
-  const auto* const found = record_with_writer(member);
+  const auto* const found = record_of(member);
   return found != nullptr && found->second.has_term() ? found : nullptr;
 }
 
@@ -205,14 +226,14 @@ void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
 
 // Such a cluster prefers a writer to waiting, also for the store.
 RecordKeeper::Done RecordKeeper::store_writer(ClusterId cluster, recovery::TermEvent event) {
-  if (records_[cluster].change_weak_term(event)) {
+  if (context_.activities.has_work(cluster) && records_[cluster].change_weak_term(event)) {
     [[maybe_unused]] const auto saved = co_await save(std::move(cluster));
   }
   co_return Result<void>();
 }
 
 RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent event) {
-  const auto* const found = record_with_writer(member);
+  const auto* const found = record_of(member);
   if (found == nullptr) {
     co_return Result<void>();
   }
@@ -296,8 +317,7 @@ void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topolog
       changed.insert(found->first);
     }
     if (record.observe(recovery::term::RelayLogRead{last_probe(record.last_writer()), *server})) {
-      auto& time = (*context_.operated_at)[server->key];
-      time = std::max(time, std::chrono::system_clock::now());
+      context_.activities.record_change(server->key);
       changed.insert(found->first);
     }
   }
@@ -311,8 +331,7 @@ void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
       found != nullptr && found->second.last_writer() != replica.key) {
     records_[found->first].end_interruption(replica.key);
     records_[found->first].interrupted.push_back(replica);
-    auto& time = (*context_.operated_at)[replica.key];
-    time = std::max(time, std::chrono::system_clock::now());
+    context_.activities.record_change(replica.key);
     context_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
   }
 }
@@ -344,7 +363,7 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
       (returned != returned_at_.end() && operations::Clock::now() - returned->second < time_to_connect);
   const auto will_receive = [&](const Instance& replica) {
     const auto* const channel = replica.primary_channel();
-    const bool is_new = has_just_returned || view.was_operated_since(replica.key, view.now - time_to_connect);
+    const bool is_new = has_just_returned || view.changed_at(replica.key) >= view.now - time_to_connect;
     return is_replicating(replica) || is_interrupted(replica.key) ||
            (is_new && channel != nullptr && is_started(channel->io_thread) && is_started(channel->sql_thread));
   };

@@ -27,6 +27,11 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // Changes that are made through these two are stored by the next save().
   [[nodiscard]] ClusterRecords& records() noexcept { return records_; }
   [[nodiscard]] MemberNotes& notes() noexcept { return notes_; }
+  // The record of the cluster that the server belongs to, also while a promotion splits that cluster in the topology.
+  // Null until the cluster has been seen with a master.
+  [[nodiscard]] const ClusterRecords::value_type* record_of(const InstanceKey& server) const;
+  // Lets record_of() find the present members of the cluster. Storing the record does so too.
+  void index_members(const ClusterId& cluster);
   // The command that stores the cluster's present record, for a proposal that must be atomic with others.
   [[nodiscard]] Command save_command(const ClusterId& cluster);
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
@@ -47,9 +52,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
 
  private:
-  // Null until the cluster has been seen with a master.
-  [[nodiscard]] const ClusterRecords::value_type* record_with_writer(const InstanceKey& member) const;
-  // Also null unless it has Durability::wait.
+  // Null unless the record_of() the server has Durability::wait.
   [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
 
   [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
@@ -63,7 +66,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   Context& context_;
   ClusterRecords records_;
   MemberNotes notes_;
-  ClusterRecords stored_;  // as the store has them
+  std::multimap<InstanceKey, ClusterId> listed_in_;  // may also name records that no longer list the server
+  ClusterRecords stored_;                            // as the store has them
   std::set<ClusterId> writing_;
   boost::asio::steady_timer written_{context_.tasks.executor(), operations::Clock::time_point::max()};
   std::map<InstanceKey, operations::Clock::time_point> admitted_at_;
