@@ -20,8 +20,13 @@ namespace {
 
 constexpr std::chrono::seconds supervision_interval{1};
 
-// A thousand dead masters then cost fewer than a thousand attempts a second.
+// A scheduled event may write within a second of the start, so the latest old masters are tried most often. A thousand
+// dead masters cost about a thousand attempts a second.
 std::chrono::milliseconds attempt_interval(std::size_t rank) {
+  constexpr std::size_t latest = 4;
+  if (rank < latest) {
+    return std::chrono::milliseconds(50);
+  }
   constexpr std::chrono::milliseconds shortest{250};
   return std::max(shortest, std::chrono::milliseconds(4 * rank));
 }
