@@ -6,6 +6,12 @@ set -euo pipefail
 sources=$1
 copy=$2
 
+# The copy is emptied first.
+if [[ $(realpath -m "$sources")/ == "$(realpath -m "$copy/" | sed 's,/$,,')"/* ]]; then
+  printf '%s contains the sources; name another directory for the copy\n' "$copy" >&2
+  exit 2
+fi
+
 skip() {
   printf 'SKIPPED: %s\n' "$1"
   exit 77
