@@ -164,8 +164,9 @@ TEST_CASE("each command requests its path", "[client]") {
 }
 
 TEST_CASE("an operation's path follows from its row", "[client]") {
-  const Options all{
+  Options all{
       .instance = "db1", .destination = "db2", .query = "DO 1", .binlog = "bin.07:4", .seconds = "5", .process = "9"};
+  all.source = "legacy";
   for (const Command& command : commands()) {
     if (command.operation == nullptr || command.name == "switchover") continue;  // a synonym
     CHECK_THAT(path_of(command.name, all),

@@ -221,9 +221,17 @@ void Faults::cause(const Action& action) {
   caused_at_ = world_.now;
   has_operator_acted_ = has_operator_acted_ || verb == "restore";
   if (change_hosts(verb, hosts) || disturb(verb, hosts)) return;
+  const auto is_source = [this](Host host) { return world_.is_source(host); };
+  const bool opens_by_sql = verb == "promote" || verb == "allow-writes";
+  if (world_.options.is_standby && (opens_by_sql || std::ranges::any_of(hosts, is_source))) return;
   has_operator_acted_ = has_operator_acted_ || !(verb.ends_with("downtime") || verb.starts_with("ack-"));
   if (verb.starts_with("stop-")) stopped_replicas_.insert(hosts.front());
   if (hosts.empty() || !run_operators_sql(verb, hosts.front())) run_command(verb, hosts);
+}
+
+void Faults::promote_standby() {
+  execute_on(world_.servers.size() - 1, "SET GLOBAL read_only = 1");
+  run_command("promote", {judge_.writer()});
 }
 
 void Faults::end_holds() {

@@ -17,6 +17,8 @@ class Faults {
   void heal();
   // Resumes the cluster, and ends the downtimes, drains and a justified block if a node leads.
   void end_holds();
+  // Closes the source first.
+  void promote_standby();
   // Completes the starts of processes. Call it with World::advance().
   void advance();
   [[nodiscard]] bool has_operator_acted() const { return has_operator_acted_; }

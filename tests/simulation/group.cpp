@@ -24,6 +24,7 @@ orchestrator::Configuration configuration_of_setup(const WorldOptions& world, st
     "ClusterNameToAlias": {".": "shop"}, "RestoreSettingsAfterRecovery": false,
     "Clusters": [{"Match": "alias=shop", "Protect": true, "RecoverNonWriteableMaster": true,
                   "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true, "Durability": )";
+  if (world.has_reader) text.insert(1, R"("PublishStreamProcesses": ["true"],)");
   text += world.has_timeout ? R"("lose")" : R"("wait")";
   text += world.rewinds ? R"(, "AutoRebuild": "rewind"}], "RebuildSaveDirectory": "saved"})" : "}]}";
   auto loaded =

@@ -63,6 +63,7 @@ class Group {
   topology::DiscoveryMemory stored_topology;
   std::size_t topology_version = 0;
   topology::InstanceKey published;  // as the cluster's master
+  std::optional<Host> stream;       // published for the reader
   Time store_delay{2};
   Time publication_delay{5};
   bool loses_next_answer = false;

@@ -77,6 +77,7 @@ void Judge::advance() {
   if (!group_.pauses.contains(cluster_)) unpaused_at_ = world_.now;
   is_sole_survivor_ = is_sole_survivor_ && is_writer_alone();
   check_old_masters();
+  read_stream();
   const bool are_ackers_readable = note_ackers();
   for (Host host = 0; host < world_.servers.size(); ++host) {
     if (!is_readable(host)) unreadable_at_[host] = world_.now;
@@ -137,6 +138,7 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     if (record_ && save->cluster_id != cluster_ && !record.has_term()) continue;  // the notes on a server that has left
     cluster_ = save->cluster_id;
     record_ = std::move(record);
+    if (is_standby()) writer_ = server_at(record_->last_writer().hostname);
     const bool names_writer = record_->last_writer() == key_of(writer_);
     const bool is_adoption = is_record_outdated_ && names_writer;
     adopted_at_ = is_adoption ? world_.now : adopted_at_;
@@ -191,10 +193,11 @@ void Judge::note_promotion_by_sql(Host server) {
   inherited_ = world_.servers[server].rows;
   openings_.emplace_back(server, world_.now);
   unread_ackers_.clear();
-  is_record_outdated_ = true;
+  is_record_outdated_ = was_promoted_by_sql_ = true;
 }
 
 void Judge::made_writable(Host server) {
+  if (is_standby()) return report_("writable-standby", name_of(server) + " is made writable");
   // A frozen successor may execute the statement after it has been replaced. check_record() judges any commit of it.
   if (record_ && record_->has_term() && record_->last_writer() != key_of(server)) return;
   if (may_lose() && server != writer_) {

@@ -50,7 +50,12 @@ class Judge {
   // For a cluster without a defect.
   void check_end_state(const std::optional<topology::supervisor::ClusterReadiness>& status);
 
-  // The server that was last made writable, or stored as the writer.
+  // What keeps a healed standby from being whole; "" if nothing does.
+  [[nodiscard]] std::string standby_defect() const;
+  [[nodiscard]] bool is_standby() const { return record_ && record_->is_standby(); }
+  [[nodiscard]] bool was_restored() const { return was_restored_; }
+
+  // The server that was last made writable, or stored as the writer or as the master of a standby.
   [[nodiscard]] Host writer() const { return writer_; }
   [[nodiscard]] bool has_committed_since(Time time) const { return committed_at_ > time; }
   // By no documented limit.
@@ -99,6 +104,8 @@ class Judge {
   void check_proof();
   void check_lease(const Session& session, std::string_view statement);
   void check_old_masters();
+  void read_stream();
+  void check_reader(Host writer);
   // The documented limit by which an unlisted replica acknowledges; "" if there is none.
   [[nodiscard]] std::string limit_for(Host replica, Host writer) const;
   void check_record(Host server, const std::vector<Host>& replicas);
@@ -131,6 +138,8 @@ class Judge {
   Rows acknowledged_;
   Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
   bool has_lost_commits_ = false;
+  Rows streamed_;                   // what the reader has got under the promise
+  std::optional<Host> exposed_on_;  // it has been the writer since it was published as the stream replica
   std::vector<std::pair<Host, Time>> openings_;
   std::optional<std::pair<std::uint64_t, Time>> opened_alone_;  // the last such term, and the start of its process
   topology::ClusterId cluster_;
@@ -145,6 +154,7 @@ class Judge {
   bool is_record_outdated_ = false;
   Time adopted_at_ = -time_to_notice;  // the record caught up with the writer, whose replicas the next probes show
   bool was_restored_ = false;
+  bool was_promoted_by_sql_ = false;
   bool is_opened_by_sql_ = false;
   std::optional<RunningRecovery> running_recovery_;
   Time unpaused_at_{};

@@ -118,6 +118,7 @@ void Judge::committed(Host server, const Transaction& transaction, const std::ve
   committed_at_ = world_.now;
   acknowledged_.set(transaction.row);
   check_rows(server);
+  check_reader(server);
 }
 
 // A provisional verdict counts too, for as long as it is shown.

@@ -30,7 +30,9 @@ void Leader::start() {
   ports.hold = [self = weak_from_this()] { return self.lock(); };
   supervisor_.emplace(executor, *discovery_, orchestrator::supervisor_policy(configuration), std::move(ports));
   discovery_->restore(group_.stored_topology);
-  for (Host server = 0; server < group_.world.servers.size(); ++server) discovery_->add_seed(key_of(server));
+  for (Host server = 0; server < group_.world.servers.size(); ++server) {
+    if (!group_.world.is_source(server)) discovery_->add_seed(key_of(server));
+  }
   supervisor_->lead();
   voter_.process.spawn(record(shared_from_this()));
   voter_.process.spawn(check_readiness(shared_from_this()));
@@ -109,6 +111,9 @@ void Leader::publish_live_master() {
   for (const auto& master : orchestrator::masters_to_publish(*discovery_->topology())) {
     if (master.alias == "shop" && group_.can_commit(term_)) group_.published = master.key;
   }
+  for (const auto& [cluster, replica] : supervisor_->stream_replicas()) {
+    if (group_.can_commit(term_)) group_.stream = server_at(replica.hostname);
+  }
 }
 
 asio::awaitable<void> Leader::record(std::shared_ptr<Leader> self) {
@@ -176,6 +181,7 @@ asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string 
     co_return;
   }
   topology::operations::Request request(name == "switchover" ? "graceful-master-takeover-auto" : name, key);
+  if (name == "set-standby-source") request.value = key_of(self->group_.world.servers.size() - 1).to_string();
   if (servers.size() > 1) request.destination = key_of(servers[1]);
   const auto result = co_await self->supervisor_->run(std::move(request));
   self->log(name + ": " + result.report.message);

@@ -22,7 +22,8 @@ constexpr auto finding_names =
                                      "not-healed",        "no-next-failover",  "ignored-hold",
                                      "needless-failover", "extra-writer",      "diverged-replica",
                                      "not-published",     "false-status",      "false-yes",
-                                     "false-no",          "not-simulated",     "crash"});
+                                     "false-no",          "not-simulated",     "crash",
+                                     "reader-ahead",      "writable-standby",  "not-promoted"});
 
 // A documented limit, a justified wait, or a true claim.
 bool is_only_counted(std::string_view finding) {
@@ -33,6 +34,7 @@ struct Options {
   std::string replayed;
   std::string file;
   std::string only;
+  std::string feature;
   std::int64_t first = 1;
   std::int64_t count = 1000;
   std::int64_t every = 1;
@@ -42,7 +44,7 @@ struct Options {
   bool prints_hashes = false;
 
   [[nodiscard]] Schedule schedule_of(std::uint32_t seed) const {
-    return draws_bursts ? random_burst(seed) : random_schedule(seed);
+    return with_feature(draws_bursts ? random_burst(seed) : random_schedule(seed), feature);
   }
 
   [[nodiscard]] bool counts(const std::string& finding) const {
@@ -148,6 +150,7 @@ int run_program(int count, char** arguments) {
   add("jobs", po::value(&options.jobs)->value_name("N"), "how many to run at a time (two for each processor)");
   add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
   add("bursts", po::bool_switch(&options.draws_bursts), "crowd the faults into one operation or recovery");
+  add("with", po::value(&options.feature)->value_name("reader|standby"), "add this option to each random schedule");
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");

@@ -58,6 +58,7 @@ class Run {
 
   [[noreturn]] void play(int output) {
     finish(output, [this] {
+      if (world_.options.is_standby) return check_standby();
       cause_faults();
       check_availability();
       judge_.check_certificates();
@@ -97,6 +98,7 @@ class Run {
   }
 
   void committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
+    if (world_.is_source(server)) return;
     if (std::exchange(last_committer_, server) != server ||
         !judge_.has_committed_since(world_.now - schedule_.pace - 1s)) {
       trace("client", "commits on " + name_of(server));
@@ -132,7 +134,9 @@ class Run {
     if (world_.now != next_step) return;
     faults_.advance();
     if (world_.now % schedule_.pace < World::step) {
-      for (Host server = 0; server < world_.servers.size(); ++server) world_.write(server);
+      for (Host server = 0; server < world_.servers.size(); ++server) {
+        if (!world_.options.is_standby || world_.is_source(server)) world_.write(server);
+      }
     }
     world_.advance();
     group_.advance();
@@ -290,6 +294,31 @@ class Run {
     if (may_be_blocked) faults_.end_holds();
     if (!may_be_blocked || !commits_within(30s))
       report("no-next-failover", "the master of the healed cluster is not replaced");
+  }
+
+  // The members have no clients. Once it is healed, the standby is promoted.
+  void check_standby() {
+    advance_by(3s);
+    faults_.cause({"set-standby-source", {"M"}});
+    cause_faults();
+    advance_by(20s);
+    faults_.heal();
+    for (int round = 1; !settles([this] { return judge_.standby_defect().empty(); }, 6s, 20s); ++round) {
+      if (round == 4)
+        return report(judge_.was_restored() ? "exception:outdated-record" : "not-healed", judge_.standby_defect());
+      faults_.end_holds();
+      faults_.cause({"remedies"});
+    }
+    faults_.end_holds();
+    advance_by(3s);
+    faults_.promote_standby();
+    const auto is_promoted = [this] {
+      const auto& master = world_.servers[judge_.writer()];
+      return master.is_writable() && !master.channel && master.rows == world_.servers.back().rows &&
+             (master.process->waits_for_replicas() || world_.options.has_timeout);
+    };
+    if (!settles(is_promoted, 1s, 20s))
+      report("not-promoted", name_of(judge_.writer()) + " has not replaced the source");
   }
 
   static constexpr Time quiet_time = 15s;  // after a fault, until the claim must account for it

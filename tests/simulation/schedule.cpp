@@ -174,6 +174,10 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.world.has_timeout = true;
   } else if (word == "rewind") {
     schedule.world.rewinds = true;
+  } else if (word == "reader") {
+    schedule.world.has_reader = true;
+  } else if (word == "standby") {
+    schedule.world.is_standby = true;
   } else if (word == "role-in-file") {
     schedule.world.has_role_in_option_file = true;
   } else if (word.starts_with("alone=")) {
@@ -182,7 +186,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
     throw std::invalid_argument(fmt::format(
-        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, rewind, role-in-file, full-names, alone= or seed=",
+        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, rewind, reader, standby, role-in-file, full-names, "
+        "alone= or seed=",
         word));
   }
 }
@@ -266,6 +271,8 @@ std::string to_string(const Schedule& schedule) {
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
   if (world.has_timeout) text += " lose";
   if (world.rewinds) text += " rewind";
+  if (world.has_reader) text += " reader";
+  if (world.is_standby) text += " standby";
   if (world.has_role_in_option_file) text += " role-in-file";
   if (world.uses_full_names) text += " full-names";
   if (const auto alone = schedule.write_alone_after.count(); alone > 0) text += fmt::format(" alone={}", alone);
@@ -310,6 +317,20 @@ Schedule random_burst(std::uint32_t seed) {
   for (auto count = 2 + dice.below(3); count > 0; --count) {
     add_events(schedule, dice.below(4) == 0 ? dice.one_of(kinds_of_fault) : dice.one_of(interruptions), dice,
                short_trigger);
+  }
+  return schedule;
+}
+
+Schedule with_feature(Schedule schedule, std::string_view feature) {
+  auto& world = schedule.world;
+  if (feature == "reader") {
+    world.has_reader = true;
+    world.has_timeout = false;
+  } else if (feature == "standby") {
+    world.is_standby = true;
+    world.servers = std::min(world.servers + 1, most_servers);
+  } else if (!feature.empty()) {
+    throw std::invalid_argument(fmt::format("'{}' is not reader or standby", feature));
   }
   return schedule;
 }

@@ -36,6 +36,9 @@ struct Schedule {
 // The same cluster, with two to four faults in the course of one operation or recovery.
 [[nodiscard]] Schedule random_burst(std::uint32_t seed);
 
+// Adds a "reader", or makes the cluster a "standby" of one more server; "" changes nothing.
+[[nodiscard]] Schedule with_feature(Schedule schedule, std::string_view feature);
+
 // Removes events, actions and servers, and rounds delays, for as long as the result still fails.
 [[nodiscard]] Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& fails);
 

@@ -36,6 +36,7 @@ struct Texts {
   std::string user;
   std::string login_file;
   std::string ignored;
+  std::string source;
   int observation_seconds = 0;
   std::string semi_sync;
   std::string rebuild;
@@ -65,6 +66,7 @@ po::options_description shared_flags(Options& options, Texts& texts) {
       "the configuration of the running orchestrator. Default: /etc/orchestrator.conf.json, or that of an earlier "
       "setup in this directory");
   add("ignore", text(texts.ignored, "HOST:PORT,..."), "readers of the binary log that are not to be prepared");
+  add("source", text(texts.source, "HOST:PORT"), "a server outside the cluster from which the master replicates");
   add("help,h", po::bool_switch(), "print this text");
   return flags;
 }
@@ -74,6 +76,7 @@ po::options_description setup_flags(Options& options, Texts& texts) {
   auto add = flags.add_options();
   add("leave", po::bool_switch(&texts.leaves), "print how to run the cluster without orchestrator");
   add("alias", text(options.alias, "NAME", "main"), "the cluster's alias");
+  add("standby", po::bool_switch(&options.standby), "with --source: the cluster takes no writes until it is promoted");
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
       "when no replica acknowledges a commit: wait (and lose nothing), or lose (go on after 10 s); off leaves "
       "semi-sync as it is. Default: wait with two replicas or more, else lose");
@@ -110,6 +113,13 @@ Result<void> read_lists(const Texts& texts, Options& options) {
       return usage_error("--ignore takes HOST:PORT, not '{}'", word);
     }
     options.ignored.push_back(*key);
+  }
+  if (!texts.source.empty()) {
+    const auto key = topology::parse_instance_key(texts.source, topology::default_mysql_port);
+    if (!key) {
+      return usage_error("--source takes HOST:PORT, not '{}'", texts.source);
+    }
+    options.source = *key;
   }
   return {};
 }

@@ -111,6 +111,13 @@ class Control {
   }
   // A takeover from the cluster's current master. Errors: those of run(); not_found from a leader of release 0.4.
   Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {});
+  // The cluster's master, and each successor, replicates from a server outside the cluster, which is given as
+  // "host:port". Errors of these three: those of run(); refused while the group has a node of an earlier release.
+  Pending<topology::operations::Report> set_source(std::string_view cluster, std::string_view source,
+                                                   const SourceOptions& options = {});
+  Pending<topology::operations::Report> remove_source(std::string_view cluster, const SourceOptions& options = {});
+  // Makes a standby writable. Its source must be read-only, and have nothing that the standby lacks.
+  Pending<topology::operations::Report> promote(std::string_view cluster, const SourceOptions& options = {});
   // The operations and drains that have not ended, with their steps so far. Each request has only its operation,
   // instance and tag.
   Pending<std::vector<topology::supervisor::RunningOperation>> running();

@@ -106,6 +106,19 @@ struct SwitchoverOptions {
   std::string tag;
 };
 
+// For set_source(), remove_source() and promote().
+struct SourceOptions {
+  SourceOptions() = default;
+
+  bool standby = false;  // of set_source(): the cluster takes no writes until promote()
+  bool dry_run = false;
+  // As in topology::operations::Request:
+  bool force = false;
+  bool accept_data_loss = false;
+  std::vector<std::string> allow;
+  std::string tag;
+};
+
 // A recovery that has succeeded or, in a dry run, would.
 struct RecoverResult {
   std::string message{};

@@ -70,6 +70,8 @@ struct Options {
   std::filesystem::path installed_configuration{};  // of this host; is checked against the running node
   bool keeps_automatic_rebuild = false;  // `rebuild` does not change what a running orchestrator does by itself
   bool names_flags = false;              // errors name the flags of `orchestrator setup` instead of these members
+  std::optional<topology::InstanceKey> source{};  // outside the cluster; see Control::set_source()
+  bool standby = false;
 };
 
 struct NewReplica {

@@ -222,7 +222,9 @@ void write_observation(JsonWriter& out, const Observation& observation, const Pl
   static const Instance never_measured;
   static const ReplicationChannel no_channel;
   const auto& instance = observation.instance ? *observation.instance : never_measured;
-  const auto& channel = instance.is_replica() ? *instance.primary_channel() : no_channel;
+  const auto& channel = instance.is_replica()               ? *instance.primary_channel()
+                        : instance.outside_channels.empty() ? no_channel
+                                                            : instance.outside_channels.front();
 
   write_key(out.begin_object().key("Key"), observation.key);
   write_server(out, instance, observation.instance ? to_string(instance.version.flavour) : "");
@@ -245,7 +247,9 @@ void write_observation(JsonWriter& out, const Observation& observation, const Pl
   }
   write_keys(out.end_array().key("SameServer"), place.same_server);
   out.key("ReplicationChannels").begin_array();
-  for (const auto& each : instance.channels) {
+  auto channels = instance.channels;
+  std::ranges::copy(instance.outside_channels, std::back_inserter(channels));
+  for (const auto& each : channels) {
     write_channel(out, each);
   }
   out.end_array().end_object();

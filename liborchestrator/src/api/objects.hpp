@@ -44,6 +44,7 @@ struct MemberStatus {
   std::string login_error{};        // of a database server that refuses it
   bool has_previous_login = false;  // which that server accepts
   bool is_earlier_release = false;
+  bool ignores_sources = false;         // its release would drop a declaration of set-source
   std::string expiring_certificates{};  // see describe_expiring()
 };
 

@@ -73,6 +73,14 @@ Prepared drain_request(std::string path, const char* selector, std::string_view 
   return long_action(std::move(path), std::move(body), options, options.dry_run);
 }
 
+Prepared cluster_operation(const std::string& name, std::string_view cluster, json::object body,
+                           const SourceOptions& options) {
+  if (cluster.empty()) return bad_argument(name + " needs a cluster");
+  if (!options.tag.empty()) body["tag"] = options.tag;
+  return long_action("cluster-operations/" + name + "/" + percent_encode(cluster), std::move(body), options,
+                     options.dry_run);
+}
+
 Prepared operation_request(const operations::Request& request, bool is_dry_run) {
   const auto* const row = operations::find_operation(request.operation);
   if (row == nullptr) return bad_argument("there is no operation '" + request.operation + "'");
@@ -180,6 +188,20 @@ Control::Pending<operations::Report> Control::switchover(std::string_view cluste
   const auto path =
       "switchover/" + percent_encode(cluster) + (options.candidate ? segments_of(*options.candidate) : "");
   return perform<operations::Report>(*this, long_action(path, std::move(body), options, options.dry_run));
+}
+
+Control::Pending<operations::Report> Control::set_source(std::string_view cluster, std::string_view source,
+                                                         const SourceOptions& options) {
+  const auto* const name = options.standby ? "set-standby-source" : "set-source";
+  return perform<operations::Report>(*this, cluster_operation(name, cluster, {{"value", source}}, options));
+}
+
+Control::Pending<operations::Report> Control::remove_source(std::string_view cluster, const SourceOptions& options) {
+  return perform<operations::Report>(*this, cluster_operation("remove-source", cluster, {}, options));
+}
+
+Control::Pending<operations::Report> Control::promote(std::string_view cluster, const SourceOptions& options) {
+  return perform<operations::Report>(*this, cluster_operation("promote", cluster, {}, options));
 }
 
 // This route also accepts a token for some clusters.

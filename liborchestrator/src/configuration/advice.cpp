@@ -23,6 +23,7 @@ void advise_on_hooks(Diagnostics& advice, const HookSettings& hooks) {
     for (const auto& command : hooks.*list.commands) advise(advice, key, misspelled_placeholder(command));
   }
   advise(advice, "PublishMasterProcesses", why_hooks_cannot_run(hooks.shell, hooks.publish_master));
+  advise(advice, "PublishStreamProcesses", why_hooks_cannot_run(hooks.shell, hooks.publish_stream));
   advise(advice, "OnProblemProcesses", why_hooks_cannot_run(hooks.shell, hooks.on_problem));
 }
 

@@ -112,6 +112,10 @@ constexpr Key kv_keys[] = {
         .restart(),
     Key{"KubernetesAddressType", kv<&KvSettings::kubernetes_address_type>, "Address family of the EndpointSlices."}
         .restart(),
+    Key{"KVClusterStreamPrefix", kv<&KvSettings::cluster_stream_prefix>,
+        "Where the replica for readers of the binary log is published in Consul, etcd and ZooKeeper, such as "
+        "mysql/stream; nowhere when empty."}
+        .restart(),
     Key{"KVClusterReplicasPrefix", kv<&KvSettings::cluster_replicas_prefix>,
         "Where healthy replicas are published in Consul, etcd and ZooKeeper, such as mysql/replicas; nowhere when "
         "empty."}

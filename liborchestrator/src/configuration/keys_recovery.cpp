@@ -98,6 +98,13 @@ constexpr Key recovery_keys[] = {
     recovery<&R::repair_drift_cluster_filters>("RepairDriftClusterFilters",
                                                "Clusters in which a writable replica is made read-only and a receiver "
                                                "that gave up is started; written like RecoverMasterClusterFilters."),
+    recovery<&R::observe_only>(
+        "ObserveOnly",
+        "For a trial beside another tool: change no server, run no hook and publish nothing. Each "
+        "failure is audited with the successor that would have been chosen."),
+    recovery<&R::stream_keep>("StreamKeepHours",
+                              "For so long after its rebuild, a server is the last of otherwise equal successors, "
+                              "because readers may need older binary logs."),
     recovery<&R::restore_settings>("RestoreSettingsAfterRecovery",
                                    "Restore the semi-sync settings that a recovery or restart has lowered, and enable "
                                    "the old master's scheduled events on its successor."),
@@ -230,6 +237,8 @@ constexpr Key hook_section_keys[] = {
     hook<&H::publish_master>("PublishMasterProcesses",
                              "Run until they succeed when a cluster's master changes, after an election, and every "
                              "minute: move an address, update a name or tell a proxy."),
+    hook<&H::publish_stream>("PublishStreamProcesses",
+                             "Like PublishMasterProcesses, for the replica from which the binary log is to be read."),
     hook<&H::publish_master_timeout>("PublishMasterProcessesTimeoutSeconds",
                                      "How long each of these commands may take.")
         .range(1, 3600)

@@ -19,6 +19,17 @@
 namespace orchestrator {
 namespace {
 
+// ObserveOnly overrides every key that runs a command or names a target. Its findings are audit entries.
+void remove_outputs_if_observing(Configuration& values) {
+  if (values.recovery.observe_only) {
+    values.hooks = {};
+    values.kv = {};
+    values.proxysql = {};
+    values.client_check = {};
+    values.general.audit_to_backend_db = true;
+  }
+}
+
 // Protect stands for entries of other keys.
 void add_protected_clusters(Configuration& values) {
   for (const auto& entry : values.recovery.clusters) {
@@ -67,6 +78,7 @@ class Loader {
     }
     check_user_names(values);
     add_protected_clusters(values);
+    remove_outputs_if_observing(values);
     expand_inside("RaftNodeId", values.raft.node_id);
     expand_inside("RaftBind", values.raft.bind);
     expand_inside("RaftAdvertise", values.raft.advertise);

@@ -60,6 +60,8 @@ struct RecoverySettings {
   std::chrono::seconds stuck_master_timeout{15};
   std::vector<std::string> repair_drift_cluster_filters;
   bool restore_settings = true;
+  bool observe_only = false;
+  std::chrono::hours stream_keep{24};
   bool detection_hooks_can_veto = false;
   bool recover_non_writeable_master = false;
   bool co_master_must_promote_other_co_master = true;
@@ -128,6 +130,7 @@ struct HookSettings {
   std::vector<std::string> rescue;
   std::chrono::seconds rescue_timeout{30};  // of the whole rescue
   std::vector<std::string> publish_master;
+  std::vector<std::string> publish_stream;
   std::chrono::seconds publish_master_timeout{30};
   std::vector<std::string> on_problem;
   std::chrono::seconds on_problem_timeout{30};

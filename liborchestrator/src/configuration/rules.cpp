@@ -318,8 +318,18 @@ class Rules {
   }
 
   void check_replicas_prefix() {
+    auto& kv = values_.kv;
+    check_further_prefix("KVClusterReplicasPrefix", kv.cluster_replicas_prefix);
+    check_further_prefix("KVClusterStreamPrefix", kv.cluster_stream_prefix);
+    const auto& stream = kv.cluster_stream_prefix;
+    const auto& replicas = kv.cluster_replicas_prefix;
+    if (!stream.empty() && !replicas.empty() && (stream.starts_with(replicas) || replicas.starts_with(stream))) {
+      error("KVClusterStreamPrefix", "overlaps KVClusterReplicasPrefix; neither may be inside the other");
+    }
+  }
+
+  void check_further_prefix(const char* key, std::string& prefix) {
     const auto& kv = values_.kv;
-    auto& prefix = values_.kv.cluster_replicas_prefix;
     if (prefix.empty()) return;
     while (prefix.ends_with('/')) prefix.pop_back();
     prefix += '/';
@@ -327,9 +337,9 @@ class Rules {
     auto masters = kv.cluster_master_prefix;
     masters.erase(0, masters.find_first_not_of('/'));
     if (prefix.starts_with(masters) || masters.starts_with(prefix)) {
-      error("KVClusterReplicasPrefix", "overlaps KVClusterMasterPrefix; neither may be inside the other");
+      error(key, "overlaps KVClusterMasterPrefix; neither may be inside the other");
     } else if (kv.consul_address.empty() && kv.etcd_addresses.empty() && kv.zk_address.empty()) {
-      warning("KVClusterReplicasPrefix", "has no effect without ConsulAddress, EtcdAddresses or ZkAddress");
+      warning(key, "has no effect without ConsulAddress, EtcdAddresses or ZkAddress");
     }
   }
 

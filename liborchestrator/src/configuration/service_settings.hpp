@@ -213,6 +213,7 @@ struct KvSettings {
   std::string kubernetes_token_file = "/var/run/secrets/kubernetes.io/serviceaccount/token";
   std::string kubernetes_ca_file = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
   AddressFamily kubernetes_address_type = AddressFamily::ipv4;
+  std::string cluster_stream_prefix;    // like the next
   std::string cluster_replicas_prefix;  // empty, or with a slash at its end and none at its start
   std::chrono::seconds replica_max_lag{10};
   std::chrono::seconds replica_remove_after{3};

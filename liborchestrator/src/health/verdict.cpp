@@ -58,9 +58,15 @@ class HealthAssessment {
   }
   static bool suspends(const Point& point) {
     return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
-           point.kind == Point::Kind::recent_recovery || point.kind == Point::Kind::durability;
+           point.kind == Point::Kind::observe_only || point.kind == Point::Kind::recent_recovery ||
+           point.kind == Point::Kind::durability;
   }
   [[nodiscard]] bool has(Point::Kind kind) const { return find_point(verdict_, kind) != nullptr; }
+  // It takes writes, or is a standby whose master answers.
+  [[nodiscard]] bool is_in_service() const {
+    return verdict_.takes_writes == Answer::yes ||
+           std::ranges::count(verdict_.problems, "standby", &HealthProblem::code) > 0;
+  }
   [[nodiscard]] bool is_probed() const {
     return std::ranges::none_of(cluster_.members, [&](auto index) { return awaits_probe(topology_.node(index)); });
   }
@@ -100,7 +106,7 @@ class HealthAssessment {
         std::ranges::find_if(points, [](const Point& each) { return prevents(each) && !suspends(each); });
     const auto suspension = std::ranges::find_if(points, suspends);
     const bool is_excused = has(Point::Kind::downtime) || has_drained_member() || has(Point::Kind::recent_recovery);
-    const bool takes_writes = verdict_.takes_writes == Answer::yes;
+    const bool takes_writes = is_in_service();
     auto& protection = verdict_.protection;
     const bool was_protected = protection == Protection::active || protection == Protection::suspended;
     if (is_known()) {
@@ -152,14 +158,19 @@ class HealthAssessment {
           point.kind == Point::Kind::accounts || point.kind == Point::Kind::durability_setting) {
         add(Aspect::settings, Level::warning, point);
       } else if ((point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) ||
-                 (point.kind == Point::Kind::only_copy && verdict_.readiness.cluster.has_automated_master_recovery)) {
+                 ((point.kind == Point::Kind::only_copy || point.kind == Point::Kind::outside_source) &&
+                  verdict_.readiness.cluster.has_automated_master_recovery)) {
         add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {
         add(Aspect::settings, point.severity == Point::Severity::unknown ? Level::notice : Level::warning, point);
+      } else if (point.kind == Point::Kind::source_channel || point.kind == Point::Kind::stream ||
+                 point.kind == Point::Kind::source_broken) {
+        add(Aspect::replication, point.kind == Point::Kind::source_broken ? Level::critical : Level::warning, point);
       } else if (point.kind == Point::Kind::semi_sync_lowered || point.kind == Point::Kind::events) {
         add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
       } else if ((spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) ||
-                 point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica) {
+                 point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica ||
+                 point.kind == Point::Kind::observe_only) {
         add(Aspect::failover, Level::notice, point);
       } else if (prevents(point) && !is_listed(point)) {
         add(Aspect::failover, is_urgent && !suspends(point) ? Level::critical : Level::warning, point);
@@ -178,8 +189,7 @@ class HealthAssessment {
     if (!is_probed()) {
       return;
     }
-    const bool is_possible =
-        verdict_.takes_writes == Answer::yes && readiness.successor && readiness.takeover_blockers.empty();
+    const bool is_possible = is_in_service() && readiness.successor && readiness.takeover_blockers.empty();
     verdict_.can_switch_over = !is_possible                    ? Answer::no
                                : readiness.is_takeover_checked ? Answer::yes
                                                                : Answer::unknown;

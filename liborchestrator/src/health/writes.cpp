@@ -113,6 +113,10 @@ class WriteAssessment {
       judge_unreadable_master();
     } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {
       add_outage("read-only-master", "its master is read-only, and " + lost->problem, remedy_of(*lost));
+    } else if (const auto* standby = find(Point::Kind::standby);
+               standby != nullptr && standby->severity == Point::Severity::note && master_.instance()->read_only) {
+      verdict_.takes_writes = Answer::no;
+      add({Aspect::writes, Level::notice, std::string(to_string(standby->kind)), master_.key(), standby->problem});
     } else if (master_.instance()->read_only) {
       add_outage("read-only-master", "its master is read-only", read_only_remedy());
     } else {
@@ -230,6 +234,9 @@ class WriteAssessment {
         return make_remedy(other.key().to_string(), " is writable; unless it was promoted by hand, run: ",
                            conditional(Action{"set-read-only", other.key()}), ", then ", conditional(open));
       }
+    }
+    if (const auto* standby = find(Point::Kind::standby)) {
+      return make_remedy(standby->remedy, "; if it is meant to take writes, run: ", conditional(open));
     }
     const bool has_source = master_.instance()->is_replica() && !master_.is_co_master;
     return has_source ? make_remedy("unless its source ", master_.instance()->master_key().to_string(),

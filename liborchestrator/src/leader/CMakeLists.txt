@@ -10,6 +10,7 @@ add_library(orchestrator_leader STATIC
   published_masters.cpp
   published_replicas.cpp
   publishing.cpp
+  stream_targets.cpp
   recorded_fleet.cpp
   recorder.cpp
   recording.cpp

@@ -26,9 +26,10 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr auto target_keys = std::to_array<std::string_view>(
-    {"ProxySQLHostgroups", "ProxySQLAdminUser", "ProxySQLAdminPassword", "KubernetesMasterServices",
-     "KubernetesReplicaServices", "PublishMasterProcesses", "ConsulAclToken", "EtcdPassword"});
+constexpr auto target_keys =
+    std::to_array<std::string_view>({"ProxySQLHostgroups", "ProxySQLAdminUser", "ProxySQLAdminPassword",
+                                     "KubernetesMasterServices", "KubernetesReplicaServices", "PublishMasterProcesses",
+                                     "PublishStreamProcesses", "ConsulAclToken", "EtcdPassword"});
 
 struct Renaming {
   topology::InstanceKey from;
@@ -137,7 +138,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
       .successor_of = [self](const auto& master) { return self->supervisor_->successor_of(master); },
       .resolve = [self](const auto& name) { return self->discovery_->resolved(name); },
       .reader_choice = [&operators = ports.operators](
-                           const auto& replica) { return reader_choice(*operators.annotations(), replica); }};
+                           const auto& replica) { return reader_choice(*operators.annotations(), replica); },
+      .stream_replicas = [self] { return self->supervisor_->stream_replicas(); }};
   self->configuration_ = configuration;
   auto publishing = self->make_publishing();
   if (!publishing) {
@@ -229,6 +231,14 @@ asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publi
     stored = co_await apply_as_leader(state_, std::move(commands));
   }
   publishing.routing().client_paths().configure(client_logins(configuration_));
+  co_return stored;
+}
+
+asio::awaitable<state::Result<void>> LeaderServices::renew_epoch_origin() {
+  state::Result<void> stored;
+  if (auto commands = publishing_->routing().renew_epoch_origin(); !commands.empty()) {
+    stored = co_await apply_as_leader(state_, std::move(commands));
+  }
   co_return stored;
 }
 

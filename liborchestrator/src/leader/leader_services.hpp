@@ -52,6 +52,8 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] topology::Discovery& discovery() { return *discovery_; }
   [[nodiscard]] Recorder& recorder() { return *recorder_; }
   [[nodiscard]] Publishing& publishing() { return *publishing_; }
+  // Call it before a standby is promoted: its publishing commands may share a target with those of another group.
+  [[nodiscard]] boost::asio::awaitable<state::Result<void>> renew_epoch_origin();
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
 
  private:

@@ -15,6 +15,7 @@
 #include "leader/store_set.hpp"
 #include "leader/store_status.hpp"
 #include "leader/store_writes.hpp"
+#include "leader/stream_targets.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
@@ -67,6 +68,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   [[nodiscard]] StoreSet& stores() { return stores_; }
   [[nodiscard]] const RoutingTargets& routing() const { return routing_; }
   [[nodiscard]] KeyRegistry& registry() { return *registry_; }
+  [[nodiscard]] kvstore::Result<void> open_streams();
   void start();
   void stop();
   asio::awaitable<kvstore::PublishReport> submit(TopologyPtr picture, Only only);
@@ -90,6 +92,8 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   void check_client_paths(const topology::Topology& picture);
   TopologyPtr update_keys();
   static asio::awaitable<Masters> wanted(Self self, StoreSet::Member member);
+  [[nodiscard]] StreamTargets::Wanted wanted_streams();
+  static asio::awaitable<Masters> with_addresses_of(Self self, std::vector<PublishedMaster> published);
   static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
 
@@ -100,6 +104,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<KeyRegistry> registry_;
   RoutingTargets routing_;
   StoreSet stores_;
+  StreamTargets streams_;
   topology::ReplicaHealth replica_health_;
   AddressCache addresses_;
   asio::steady_timer timer_;
@@ -168,8 +173,16 @@ asio::awaitable<void> Publishing::Impl::announce(const StoreSet::Member& member,
   return KeyRegistry::save_additions(registry_);
 }
 
+kvstore::Result<void> Publishing::Impl::open_streams() {
+  return streams_.open(timer_.get_executor(), settings_.kv, wanted_streams(), may_write_);
+}
+
 void Publishing::Impl::start() {
   stores_.start();
+  if (const auto& commands = routing_.stream_commands()) {
+    streams_.add_commands(timer_.get_executor(), commands, keys().prefix(), wanted_streams());
+  }
+  streams_.start();
   const auto self = shared_from_this();
   tasks_.spawn_loop("updating the published keys", [self] { return keep_up(self); });
   tasks_.spawn_loop("listing Consul's data centers", [self] { return follow_datacenters(self); });
@@ -180,6 +193,7 @@ void Publishing::Impl::stop() {
   timer_.cancel();
   datacenter_timer_.cancel();
   stores_.stop();
+  streams_.stop();
   routing_.stop();
   prober_->stop();
   registry_->stop();
@@ -277,6 +291,28 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, S
   std::erase_if(published, [&member](const PublishedMaster& master) { return !member.takes_master(master.alias); });
   auto masters = co_await publishable(self, std::move(published));
   self->routing_.note_wanted(member.place.store, masters);
+  co_return masters;
+}
+
+StreamTargets::Wanted Publishing::Impl::wanted_streams() {
+  return [this] {
+    const auto picture = picture_();
+    const auto chosen = settings_.stream_replicas ? settings_.stream_replicas()
+                                                  : std::map<topology::ClusterId, topology::InstanceKey>();
+    std::vector<PublishedMaster> replicas;
+    for (const auto& cluster : picture->clusters()) {
+      const auto replica = chosen.find(cluster.id);
+      if (const auto index = replica == chosen.end() ? std::nullopt : picture->find(replica->second)) {
+        replicas.push_back({cluster.alias, replica->second, picture->node(*index).observation->address});
+      }
+    }
+    return with_addresses_of(shared_from_this(), std::move(replicas));
+  };
+}
+
+asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses_of(Self self,
+                                                                               std::vector<PublishedMaster> published) {
+  auto masters = co_await self->with_addresses(std::move(published));
   co_return masters;
 }
 
@@ -436,7 +472,8 @@ kvstore::Result<std::unique_ptr<Publishing>> Publishing::make(const asio::any_io
                                                               const PublishingSettings& settings, Picture picture,
                                                               MayWrite may_write) {
   auto impl = std::make_shared<Impl>(executor, settings, std::move(picture), std::move(may_write));
-  const auto opened = impl->stores().open();
+  auto opened = impl->stores().open();
+  opened = opened ? impl->open_streams() : opened;
   if (!opened) {
     return opened.error();
   }
@@ -468,7 +505,8 @@ void Publishing::stop() {
 }
 
 void Publishing::renew() {
-  const auto opened = impl_->stores().open();
+  auto opened = impl_->stores().open();
+  opened = opened ? impl_->open_streams() : opened;
   if (!opened) {
     log_error("orchestrator goes on with the TLS files it has read before: {}", opened.error().message());
   }

@@ -4,6 +4,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -51,6 +52,8 @@ struct PublishingSettings {
   };
   std::function<topology::InstanceKey(const topology::InstanceKey&)> resolve = std::identity();
   topology::ReplicaHealth::ChoiceOf reader_choice{};
+  // Supervisor::stream_replicas(). May be empty.
+  std::function<std::map<topology::ClusterId, topology::InstanceKey>()> stream_replicas{};
 };
 
 // Confined to one executor. Each store has a kvstore::Reconciler of its own, so that one that fails or hangs delays no

@@ -101,6 +101,17 @@ asio::awaitable<api::ProxyServers> read_proxy(ProxyPtr proxy) {
   co_return result;
 }
 
+std::shared_ptr<CommandTarget> make_commands(const asio::any_io_executor& executor, const PublishingSettings& settings,
+                                             HookList list, const std::string& prefix,
+                                             const Publishing::MayWrite& may_write) {
+  list.shell = settings.hooks.shell;
+  list.time_limit = settings.hooks.publish_master_timeout;
+  list.failure = HookFailure::is_reported;
+  list.dies_with_server = true;
+  const HookRunnerOptions runner{.termination_grace = std::chrono::seconds(1), .ended = settings.on_command_ended};
+  return std::make_shared<CommandTarget>(executor, CommandTarget::Options{std::move(list), prefix, runner, may_write});
+}
+
 }  // namespace
 
 RoutingTargets::RoutingTargets(const asio::any_io_executor& executor, const PublishingSettings& settings,
@@ -116,16 +127,15 @@ RoutingTargets::RoutingTargets(const asio::any_io_executor& executor, const Publ
     }
   }
   if (!settings.hooks.publish_master.empty()) {
-    const HookList list{.name = std::string(CommandTarget::store_name),
-                        .shell = settings.hooks.shell,
-                        .commands = settings.hooks.publish_master,
-                        .time_limit = settings.hooks.publish_master_timeout,
-                        .failure = HookFailure::is_reported,
-                        .dies_with_server = true};
-    const HookRunnerOptions runner{.termination_grace = std::chrono::seconds(1), .ended = settings.on_command_ended};
-    commands_ = std::make_shared<CommandTarget>(executor, CommandTarget::Options{list, prefix, runner, may_write});
-    auto& store = stores_.emplace_back(ConfiguredStore{.store = commands_, .max_keys_per_write = 1, .kind = list.name});
+    const std::string name(CommandTarget::store_name);
+    commands_ =
+        make_commands(executor, settings, {.name = name, .commands = settings.hooks.publish_master}, prefix, may_write);
+    auto& store = stores_.emplace_back(ConfiguredStore{.store = commands_, .max_keys_per_write = 1, .kind = name});
     store.clusters.masters = [](const auto&) { return true; };
+  }
+  if (!settings.hooks.publish_stream.empty()) {
+    HookList list{.name = "PublishStreamProcesses", .commands = settings.hooks.publish_stream};
+    stream_commands_ = make_commands(executor, settings, std::move(list), prefix, may_write);
   }
   // The other targets are compared with the master all the time.
   client_paths_ = std::make_shared<ClientPaths>(executor, [commands = commands_](const std::string& alias) {
@@ -133,22 +143,34 @@ RoutingTargets::RoutingTargets(const asio::any_io_executor& executor, const Publ
   });
 }
 
+constexpr const char* epoch_origin_key = "command-epoch-origin";
+
 // A command's target may remember an epoch of an earlier state, which cannot be read from here. A state that has
 // already run commands keeps its numbers, which nodes of earlier releases use too.
 std::vector<state::Command> RoutingTargets::load(const std::vector<state::KeyValue>& rows,
                                                  const PublishedKeys& keys) const {
-  const std::string name = "command-epoch-origin";
-  if (!commands_) return {};
+  if (!commands_ && !stream_commands_) return {};
   for (const auto& [key, value] : rows) {
-    if (key == name) {
-      commands_->set_epoch_origin(parse_number<std::uint64_t>(value).value_or(0));
+    if (key == epoch_origin_key) {
+      set_epoch_origin(parse_number<std::uint64_t>(value).value_or(0));
       return {};
     }
   }
   if (std::ranges::count(keys.places(), CommandTarget::store_name, &KeyPlace::store) > 0) return {};
+  return renew_epoch_origin();
+}
+
+std::vector<state::Command> RoutingTargets::renew_epoch_origin() const {
+  if (!commands_ && !stream_commands_) return {};
   const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds(1);
-  commands_->set_epoch_origin(static_cast<std::uint64_t>(now));
-  return {state::PutKeyValue{{name, std::to_string(now)}}};
+  set_epoch_origin(static_cast<std::uint64_t>(now));
+  return {state::PutKeyValue{{epoch_origin_key, std::to_string(now)}}};
+}
+
+void RoutingTargets::set_epoch_origin(std::uint64_t origin) const {
+  for (const auto& commands : {commands_, stream_commands_}) {
+    if (commands) commands->set_epoch_origin(origin);
+  }
 }
 
 void RoutingTargets::note_wanted(const std::string& kind, const std::vector<kvstore::ClusterMaster>& masters) const {
@@ -158,6 +180,7 @@ void RoutingTargets::note_wanted(const std::string& kind, const std::vector<kvst
 }
 
 void RoutingTargets::stop() {
+  if (stream_commands_) stream_commands_->stop();
   *is_stopped_ = true;
   client_paths_->stop();
   if (commands_) {

@@ -20,10 +20,15 @@ class RoutingTargets {
   // Call it every second for each store, with the masters that it should have.
   void note_wanted(const std::string& kind, const std::vector<kvstore::ClusterMaster>& masters) const;
   void stop();
+  // Null without PublishStreamProcesses. Its keys have the prefix of the masters.
+  [[nodiscard]] const std::shared_ptr<CommandTarget>& stream_commands() const { return stream_commands_; }
   [[nodiscard]] ClientPaths& client_paths() const { return *client_paths_; }
   // Takes the origin of the commands' epochs from the state's rows, or returns the command that stores a new one.
   [[nodiscard]] std::vector<state::Command> load(const std::vector<state::KeyValue>& rows,
                                                  const PublishedKeys& keys) const;
+  // Makes the next epochs greater than those of any group that has published earlier. Returns the command that stores
+  // it.
+  [[nodiscard]] std::vector<state::Command> renew_epoch_origin() const;
 
   // See topology::SupervisorPorts. Failures are logged.
   [[nodiscard]] boost::asio::awaitable<void> pause_writes(std::string alias) const;
@@ -32,8 +37,11 @@ class RoutingTargets {
   void add_advice(std::vector<api::StoreHealth>& stores) const;
 
  private:
+  void set_epoch_origin(std::uint64_t origin) const;
+
   std::shared_ptr<bool> is_stopped_ = std::make_shared<bool>(false);
-  std::shared_ptr<CommandTarget> commands_;  // null without any
+  std::shared_ptr<CommandTarget> commands_;
+  std::shared_ptr<CommandTarget> stream_commands_;  // null without any
   std::vector<std::shared_ptr<proxysql::Proxy>> proxies_;
   std::shared_ptr<ClientPaths> client_paths_;
   std::vector<ConfiguredStore> stores_;

@@ -56,6 +56,7 @@ std::string AgreementWatch::own_report() const {
   boost::json::object report;
   report["Settings"] = boost::json::value_from(own_settings_);
   report["ExpiringCertificates"] = parts_.health.expiring_certificates();
+  report["OutsideSources"] = "kept";
   report["Ports"] = port_names(parts_.configuration.ports.get());
   for (const auto& refused : parts_.monitor.refused_logins()) {
     if (!refused.is_silent) report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
@@ -94,6 +95,7 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
   }
   status.login_error = error.value_or(text_in(document, "/NewLoginError").value_or(""));
   status.has_previous_login = !error;
+  status.ignores_sources = !text_in(document, "/OutsideSources");
   status.expiring_certificates = text_in(document, "/ExpiringCertificates").value_or("");
 }
 

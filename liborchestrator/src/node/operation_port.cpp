@@ -9,6 +9,12 @@ boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> 
   if (!services) {
     co_return not_leading();
   }
+  if (request.operation == "promote" && mode != api::RunMode::dry_run) {
+    const auto renewed = co_await services->renew_epoch_origin();
+    if (!renewed) {
+      co_return not_leading();
+    }
+  }
   auto& supervisor = services->supervisor();
   auto work =
       mode == api::RunMode::dry_run ? supervisor.dry_run(std::move(request)) : supervisor.run(std::move(request));

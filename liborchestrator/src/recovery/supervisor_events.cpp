@@ -75,15 +75,19 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
       tasks.spawn("auditing a recovery", audit_in_background(operators, std::move(lines)));
     }
   };
-  events.on_repair = [tasks, &operators](const topology::ClusterInfo& cluster, const topology::InstanceKey& server,
-                                         const std::string& message) {
+  const auto audit = [tasks, &operators](const char* type, const topology::ClusterInfo& cluster,
+                                         const topology::InstanceKey& server, const std::string& message) {
     const state::RecordAudit line{{.at = supervisor::stored_now(),
-                                   .type = "automatic-repair",
+                                   .type = type,
                                    .key = server,
                                    .cluster_name = cluster.name,
                                    .message = topology::log_text(message),
                                    .cluster_id = cluster.id}};
-    tasks.spawn("auditing a repair", audit_in_background(operators, {line}));
+    tasks.spawn("audit entry", audit_in_background(operators, {line}));
+  };
+  events.on_repair = std::bind_front(audit, "automatic-repair");
+  events.on_prediction = [audit](const topology::Finding& finding, const auto& /*report*/, const std::string& message) {
+    audit("observed-failure", finding.cluster, finding.key, message);
   };
   return events;
 }

@@ -50,7 +50,7 @@ std::vector<HookText> texts_of(const kvstore::ClusterMaster& master, const kvsto
 }  // namespace
 
 CommandTarget::CommandTarget(const asio::any_io_executor& executor, Options options)
-    : MemoryStoreOperations(std::string(store_name)), options_(std::move(options)), tasks_(logged_tasks(executor)) {}
+    : MemoryStoreOperations(options.list.name), options_(std::move(options)), tasks_(logged_tasks(executor)) {}
 
 // The publisher writes one cluster at a time, and its first key comes first.
 asio::awaitable<kvstore::Result<void>> CommandTarget::transact(kvstore::Transaction transaction,
@@ -64,16 +64,31 @@ asio::awaitable<kvstore::Result<void>> CommandTarget::transact(kvstore::Transact
   const auto entry = [&](const char* suffix) {
     return *std::ranges::find(entries.value(), key + suffix, &kvstore::Entry::key);
   };
-  // The log of a refounded group begins at the time in microseconds.
-  constexpr std::uint64_t least_clock_index = std::uint64_t{1} << 50U;
   const auto index = entry("").flags;
   take({.alias = key.substr(options_.prefix.size()),
         .hostname = entry("/hostname").value,
         .port = parse_number<std::uint16_t>(entry("/port").value).value_or(0),
         .ipv4 = entry("/ipv4").value,
         .ipv6 = entry("/ipv6").value,
-        .epoch = index < least_clock_index ? epoch_origin_ + index : index});
+        .epoch = epoch_of(index)},
+       index);
   co_return written;
+}
+
+std::uint64_t CommandTarget::epoch_of(std::uint64_t index) const {
+  // The log of a refounded group begins at the time in microseconds.
+  constexpr std::uint64_t least_clock_index = std::uint64_t{1} << 50U;
+  return index < least_clock_index ? epoch_origin_ + index : index;
+}
+
+void CommandTarget::set_epoch_origin(std::uint64_t origin) {
+  epoch_origin_ = origin;
+  for (auto& [alias, jobs] : jobs_) {
+    for (auto& job : jobs) {
+      job.master.epoch = epoch_of(job.index);
+      job.due = {};
+    }
+  }
 }
 
 std::span<CommandTarget::Job> CommandTarget::jobs_of(const std::string& alias) {
@@ -81,13 +96,14 @@ std::span<CommandTarget::Job> CommandTarget::jobs_of(const std::string& alias) {
   return found == jobs_.end() ? std::span<Job>() : found->second;
 }
 
-void CommandTarget::take(const kvstore::ClusterMaster& master) {
+void CommandTarget::take(const kvstore::ClusterMaster& master, std::uint64_t index) {
   std::size_t command = 0;
   for (auto& job : jobs_.try_emplace(master.alias, options_.list.commands.size()).first->second) {
     if (!is_same_address(job.master, master)) {
       job.previous = job.master;
     }
     job.command = command++;
+    job.index = index;
     job.master = master;
     job.is_applied = false;
     job.backoff = {};
@@ -180,13 +196,14 @@ void CommandTarget::finish(Job& job, const HookResult& result) {
   const auto jobs = jobs_of(master.alias);
   const auto is_done = [](const Job& each) { return each.is_applied && each.failure.empty(); };
   const bool was_done = is_done(job);
-  job.failure = result.succeeded() ? "" : fmt::format("{} {}: {}", store_name, job.command + 1, result.to_string());
+  job.failure =
+      result.succeeded() ? "" : fmt::format("{} {}: {}", options_.list.name, job.command + 1, result.to_string());
   job.is_applied = job.is_applied || result.succeeded();
   if (!result.succeeded() && job.backoff == 0s) {
     log_warning({.cluster = master.alias}, "cluster {}: cannot publish {}:{}: {}; retrying", master.alias,
                 master.hostname, master.port, job.failure);
   } else if (!was_done && std::ranges::all_of(jobs, is_done)) {
-    log_info({.cluster = master.alias}, "cluster {}: {} have succeeded for {}:{}", master.alias, store_name,
+    log_info({.cluster = master.alias}, "cluster {}: {} have succeeded for {}:{}", master.alias, options_.list.name,
              master.hostname, master.port);
   }
   job.backoff = result.succeeded() ? 0s : std::clamp(2 * job.backoff, 1s, longest_backoff);

@@ -38,7 +38,8 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
   // Makes the commands that have succeeded for this cluster due.
   void repeat_soon(const std::string& alias);
   // Is added to epochs that are plain log indexes.
-  void set_epoch_origin(std::uint64_t origin) { epoch_origin_ = origin; }
+  // The commands of the present masters run again soon, with their new epochs.
+  void set_epoch_origin(std::uint64_t origin);
   // Ends the commands, and starts no more.
   void stop();
 
@@ -53,6 +54,7 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
   // One command for one cluster.
   struct Job {
     std::size_t command = 0;
+    std::uint64_t index = 0;  // the epoch of the publisher
     kvstore::ClusterMaster master{};
     kvstore::ClusterMaster previous{};  // without a host name until the master has changed under this leader
     bool is_applied = false;            // the command has succeeded for this master
@@ -64,7 +66,8 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
   };
 
   [[nodiscard]] std::span<Job> jobs_of(const std::string& alias);
-  void take(const kvstore::ClusterMaster& master);
+  [[nodiscard]] std::uint64_t epoch_of(std::uint64_t index) const;
+  void take(const kvstore::ClusterMaster& master, std::uint64_t index);
   void start(Job& job);
   void start_waiting();
   boost::asio::awaitable<void> await_earlier_commands(const Job& job);

@@ -72,7 +72,8 @@ topology::ClusterSettings own_settings(const ClusterEntry& entry) {
           .auto_rejoin_deposed_master = given("AutoRejoinDeposedMaster", from.auto_rejoin_deposed_master),
           .recover_non_writeable_master = given("RecoverNonWriteableMaster", from.recover_non_writeable_master),
           .restores_settings = given("RestoreSettingsAfterRecovery", from.restore_settings),
-          .write_alone_after = entry.write_alone_after};
+          .write_alone_after = entry.write_alone_after,
+          .keeps_logs_for = given("StreamKeepHours", from.stream_keep)};
 }
 
 std::optional<std::chrono::milliseconds> own_patience(const ClusterEntry& entry) {
@@ -275,6 +276,10 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.clones_mysql = configuration.hooks.copies_only_mariadb();
   policy.repairs_drift = cluster_filter(from.repair_drift_cluster_filters);
   policy.restores_settings = from.restore_settings;
+  policy.keeps_logs_for = from.stream_keep;
+  policy.chooses_stream_replica =
+      !configuration.hooks.publish_stream.empty() || !configuration.kv.cluster_stream_prefix.empty();
+  policy.observes_only = from.observe_only;
   policy.recovers_locked_semi_sync_master = from.recover_locked_semi_sync_master;
   policy.recovery_block = from.recovery_block;
   policy.max_automatic_acknowledgements = from.is_recovery_block_given ? 0 : 3;

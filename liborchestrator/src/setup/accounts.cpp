@@ -138,15 +138,17 @@ std::vector<std::string> topology_privileges(Cluster& cluster, const Options& op
 }
 
 // The statements run on the master and replicate, which also reaches replicas that are not known. Where filters or
-// delays would keep them from a replica, each server gets them unlogged, and the master last.
+// delays would keep them from a replica, each server gets them unlogged, and the master last. So does a standby,
+// which must log nothing of its own.
 class AccountPlanner {
  public:
   AccountPlanner(Cluster& cluster, const Options& options, const Accounts& accounts)
       : cluster_(cluster),
         options_(options),
         accounts_(accounts),
-        is_logged_(std::ranges::none_of(
-            cluster.servers(), [&](const auto& each) { return has_filters(each) || is_behind(cluster, each); })) {}
+        is_logged_(!options.standby && std::ranges::none_of(cluster.servers(), [&](const auto& each) {
+          return has_filters(each) || is_behind(cluster, each);
+        })) {}
 
   // The privileges are listed by the object that they are granted on.
   using Privileges = std::map<std::string, std::vector<std::string>>;
@@ -245,7 +247,7 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   if (!done || planner.steps.empty()) {
     return done ? Result<Steps>(Steps()) : done.error();
   }
-  if (master.read_only) {
+  if (master.read_only && !options.standby) {
     return failure("the master {} is read-only; make it writable first", master.key.to_string());
   }
   if (const auto own = cluster.text(master.key, "SHOW GRANTS"); own && own->find("GRANT OPTION") == std::string::npos) {

@@ -93,13 +93,22 @@ asio::awaitable<bool> pause_briefly() {
 }  // namespace
 
 Cluster::Cluster(const Options& options, const mysql::Credentials& login)
-    : Cluster(with_login(options, login), options.ignored) {}
+    : Cluster(with_login(options, login), options) {}
 
-Cluster::Cluster(const Configuration& configuration, const std::vector<InstanceKey>& ignored)
+Cluster::Cluster(const Configuration& configuration, const Options& options)
     : policy_(supervisor_policy(configuration)),
-      discovery_(loop_.get_executor(), on_request(configuration, ignored), policy_.probe, {}),
+      discovery_(loop_.get_executor(), on_request(configuration, options.ignored), policy_.probe, {}),
       predictor_(loop_.get_executor(), discovery_, policy_, topology::SupervisorPorts(*store_)),
-      ignored_(ignored) {}
+      ignored_(options.ignored) {
+  if (const auto source = options.source) {
+    discovery_.set_boundary([source](const auto& /*server*/, const InstanceKey& name) { return name == source; });
+    policy_.operations.connect_options = [source, plain = policy_.operations.connect_options](const InstanceKey& key) {
+      auto connect = plain(key);
+      connect.is_outside = [source](const InstanceKey& name) { return name == source; };
+      return connect;
+    };
+  }
+}
 
 template <class Value>
 Value Cluster::wait_for(asio::awaitable<Value> call) {
@@ -193,7 +202,7 @@ Result<void> Cluster::check_top_is_master(const topology::Topology& fleet, topol
     if (member.state == topology::supervisor::MemberStatus::State::diverged && writers.contains(member.key)) {
       return failure(
           "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
-          "the master, remove its replication channel first; otherwise run setup for {1}",
+          "the master, add --source {1}; otherwise run setup for {1}",
           member.key.to_string(), master().key.to_string());
     }
   }

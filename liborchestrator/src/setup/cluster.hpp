@@ -18,7 +18,7 @@ namespace orchestrator::setup {
 class Cluster {
  public:
   Cluster(const Options& options, const topology::mysql::Credentials& login);
-  Cluster(const Configuration& configuration, const std::vector<InstanceKey>& ignored);
+  Cluster(const Configuration& configuration, const Options& options);
 
   // Errors: a server cannot be read, or the cluster has no single master.
   [[nodiscard]] Result<void> scan(const InstanceKey& seed);

@@ -203,6 +203,13 @@ ControlResult<void> enroll(const Cluster& cluster, const Options& options, const
   for (const auto& server : cluster.servers()) {
     done = done ? blocking(node.discover(server.key)) : done;
   }
+  if (done && options.source) {  // until then, the source of an existing channel is the top of the cluster
+    SourceOptions declared;
+    declared.standby = options.standby;
+    const auto report =
+        blocking(node.set_source(cluster.master().key.to_string(), options.source->to_string(), declared));
+    done = report ? done : report.error();
+  }
   if (done && known_alias(installation, cluster).empty()) {
     done = blocking(node.set_alias(cluster.master().key.to_string(), options.alias));
   }

@@ -100,7 +100,7 @@ Installation on_this_host(const Options& options, std::string_view cluster) {
 Result<void> check_is_current(const Installation& found, const Options& options) {
   const auto& user = found.configuration->topology.user;
   int trials_left = options.account.empty() || options.account == user ? 8 : 0;
-  Cluster servers(*found.configuration, {});
+  Cluster servers(*found.configuration, Options());
   Result<void> verdict;
   for (const auto& server : found.fleet) {
     if (trials_left == 0 || server.source || !server.is_reachable ||

@@ -88,7 +88,8 @@ class SettingsPlanner {
                              : ".\nThe replicas need a restart first. orchestrator, or the next setup --apply, then "
                                "turns semi-sync on";
     }
-    if (timeout_ && (!restarts_would_stop_writes() || cluster_.master().semi_sync.master_enabled)) {
+    if (timeout_ && !options_.standby &&
+        (!restarts_would_stop_writes() || cluster_.master().semi_sync.master_enabled)) {
       add_roles();
     }
     plan_.durability = !timeout_ ? "" : waits() ? "wait" : "lose";

@@ -35,6 +35,9 @@ Result<void> check_options(const Options& options) {
   if (options.observation.count() < 0) {
     return failure("--observe takes a number of seconds");
   }
+  if (options.standby && !options.source) {
+    return failure("--standby needs --source");
+  }
   for (const auto& [host, port] : options.nodes) {
     if (port == 0 || host.empty() || !has_only(host, ".-:") || host.starts_with('.') ||
         std::ranges::count(options.nodes, host, &Address::host) > 1) {
@@ -212,6 +215,12 @@ class ProtectCluster final : public Plan::Work {
             "{}, then run:\n  orchestrator-client reload\n",
             files_.configuration, log_text(options.alias), entry_file(options).string()));
         break;
+    }
+    if (options.source) {
+      print(fmt::format("Once orchestrator runs, declare the source:\n  {} {}{}\n",
+                        log_text(topology::client_command("set-source", cluster.master().key)),
+                        log_text(topology::shell_word(options.source->to_string())),
+                        options.standby ? " --standby" : ""));
     }
     return {};
   }

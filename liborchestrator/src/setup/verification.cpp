@@ -118,6 +118,10 @@ Result<void> verify(Cluster& administered, const Options& options, const Account
   cluster.set_replication_account(accounts.replication);
   done = done ? cluster.scan(options.seed) : done;
   done = done ? cluster.await([&] { return check_grants(cluster); }, std::chrono::seconds(10)) : done;
+  if (done && (options.standby || !cluster.master().outside_channels.empty())) {
+    print("\nA failover depends on the declaration of the source, so check it afterwards with status.\n");
+    return done;
+  }
   const auto readiness = done ? cluster.readiness() : done.error();
   if (!readiness) {
     return readiness.error();

@@ -24,6 +24,8 @@ topology::Error for_caller(topology::Error error, const Options& options) {
                                                   {"rebuild", "rebuild"},
                                                   {"replication-host", "replication_host"},
                                                   {"semi-sync", "semi_sync"},
+                                                  {"source", "source"},
+                                                  {"standby", "standby"},
                                                   {"user", "user"},
                                                   {"write-alone-after", "write_alone_after"}});
   if (options.names_flags) {

@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(Statement, (), (server, text))
 
 namespace topology::supervisor {
 BOOST_DESCRIBE_STRUCT(DrainReport, (), (servers, steps, warnings))
-BOOST_DESCRIBE_STRUCT(MemberStatus, (), (key, role, state, semi_sync, source, lag, problem, remedy, actions))
+BOOST_DESCRIBE_STRUCT(MemberStatus, (), (key, role, state, semi_sync, source, lag, problem, remedy, actions, is_stream))
 BOOST_DESCRIBE_STRUCT(WhatIf, (), (cluster, master, successor, verdict, dead, lost_replicas, obstacles, warnings))
 }  // namespace topology::supervisor
 

@@ -39,6 +39,7 @@ struct ClusterSettings {
   std::string pause{};  // why nothing is recovered or repaired automatically now; "" if that is not so
   // Under Durability::wait: how long a master waits without replicas before it commits alone; zero for ever.
   std::chrono::seconds write_alone_after{0};
+  std::optional<std::chrono::hours> keeps_logs_for{};
 };
 
 [[nodiscard]] ClusterInfo cluster_info(const Topology& topology, const Cluster& cluster);

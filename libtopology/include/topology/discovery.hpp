@@ -102,6 +102,10 @@ struct DiscoveryMemory {
   std::unordered_map<ClusterId, InstanceKey> masters{};        // see TopologyInputs
 };
 
+// Whether a channel of a server comes from outside its cluster. Without an answer, the channel stays what it was at the
+// server's last probe. Must not block or throw.
+using ClusterBoundary = std::function<std::optional<bool>(const Instance& server, const InstanceKey& source)>;
+
 class Fleet;
 class MasterNotifier;
 
@@ -194,6 +198,10 @@ class Discovery {
   void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   // A recovery has replaced `deposed`. If it is unreachable, it no longer counts as promoted in the place of `master`.
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
+
+  // From the next probe on, the selected channels become Instance::outside_channels: their sources are not discovered,
+  // and do not join the cluster. A Supervisor sets this. May be empty.
+  void set_boundary(ClusterBoundary boundary);
 
   // For that long, a replica of the donor counts as a replica of the master, and the donor is not discovered.
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);

@@ -97,6 +97,10 @@ struct Instance {
   // When its process started, by the server's own clock and to within a second. Zero when unknown.
   std::chrono::sys_seconds started{};
   std::uint64_t bytes_received = 0;  // Bytes_received, from clients and sources
+  // From outside its cluster; see Discovery::set_boundary(). They are not among `channels`.
+  std::vector<ReplicationChannel> outside_channels{};
+  // The host of each session that reads its binary log, sorted; see log_readers_of().
+  std::vector<std::string> dump_hosts{};
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

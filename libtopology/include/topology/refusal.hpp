@@ -52,6 +52,7 @@ enum class Refusal {
   interrupted_takeover,
   hook_veto,
   failed_fence,
+  standby,
 };
 
 // The option that overrides a refusal. "--allow NAME" can replace --force, but never --accept-data-loss.
@@ -150,6 +151,8 @@ inline constexpr std::array refusals{
                "OnFailureDetectionProcesses has failed"},
     RefusalRow{Refusal::failed_fence, "failed-fence", OverriddenBy::force,
                "The old master answers and cannot be made read-only"},
+    RefusalRow{Refusal::standby, "standby", OverriddenBy::none,
+               "The cluster is a standby, which only promote makes writable"},
 };
 // clang-format on
 

@@ -14,4 +14,13 @@ namespace topology {
 [[nodiscard]] const ReplicationChannel* channel_between(const Topology& topology, const Node& source,
                                                         const Node& replica);
 
+// The sessions that read a server's binary log and belong to no member: change data capture, or an outside replica.
+struct LogReaders {
+  // Behind a proxy, the proxy's. If the session of a replica cannot be told from a reader's, its host is included.
+  std::vector<std::string> hosts{};
+  bool has_only_readers = true;  // no replica has a session from any of these hosts
+};
+// By the last probes. Pure.
+[[nodiscard]] LogReaders log_readers_of(const Topology& topology, const Node& source);
+
 }  // namespace topology

@@ -52,6 +52,8 @@ struct ServerState {
   bool offline_mode = false;           // MySQL: only administrators can connect
   bool transaction_read_only = false;  // the default of new sessions, which then cannot write
   std::chrono::sys_seconds started{};  // see Instance::started
+  // Selected by ConnectOptions::is_outside. They are not among `channels`, and their relay logs are not in `received`.
+  std::vector<ReplicationChannel> outside_channels{};
 
   // Null when there is none of that name.
   [[nodiscard]] const ReplicationChannel* channel(std::string_view name) const noexcept {

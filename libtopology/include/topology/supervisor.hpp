@@ -92,6 +92,10 @@ class Supervisor {
   [[nodiscard]] boost::asio::awaitable<Result<void>> add_member(InstanceKey server, InstanceKey master);
   [[nodiscard]] std::optional<ClusterId> cluster_joined_by(const InstanceKey& instance) const;
 
+  // With SupervisorPolicy::chooses_stream_replica: the replica to which each cluster's log readers are to be sent.
+  // Under Durability::wait, every transaction that they get from it stays in the cluster.
+  [[nodiscard]] std::map<ClusterId, InstanceKey> stream_replicas() const;
+
   // Of one cluster, or of all. Errors: the store cannot be read.
   using Readiness = Result<std::vector<ClusterReadiness>>;
   [[nodiscard]] boost::asio::awaitable<Readiness> readiness(std::optional<ClusterId> cluster, SettingsAge settings);

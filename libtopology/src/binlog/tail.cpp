@@ -141,7 +141,7 @@ void TailReader::take_shared(const Event& event) {
 
 void TailReader::begin_transaction(const Event& event) {
   check_finished();
-  if (!shared_.lacks(event)) {
+  if (!shared_.lacks(event) && (!shared_.is_repeatable || gtid_of(event).empty())) {
     refuse(format("a {} transaction follows an extra one", gtid_of(event).empty() ? "tagged or anonymous" : "shared"));
   } else if (event.type() == Type::mariadb_gtid) {
     const auto gtid = mariadb_gtid_of(event);

@@ -11,6 +11,9 @@ namespace topology::binlog {
 struct SharedHistory {
   TransactionSet transactions{};
   MariadbGtidPosition master_state{};  // gtid_binlog_state
+  // A shared transaction that follows an extra one is undone too, and comes from the master again. That happens when
+  // the channel from an outside source starts with an old master.
+  bool is_repeatable = false;
 
   // False also for a tagged or anonymous transaction, which is not identified.
   [[nodiscard]] bool lacks(const Event& gtid) const;

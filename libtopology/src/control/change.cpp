@@ -119,6 +119,11 @@ std::optional<bool> is_in_effect(const Change& change, const ServerState& state)
             return state.purged == reset.executed &&
                    (state.executed == reset.executed || std::ranges::any_of(state.channels, applies));
           },
+          [&](const ChangeOutsideChannel& outside) {
+            ServerState part;
+            part.channels = state.outside_channels;
+            return std::visit([&](const auto& inner) { return is_in_effect(inner, part); }, outside.change);
+          },
           [](const auto&) { return Known(); }},
       change);
 }

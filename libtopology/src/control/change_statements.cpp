@@ -9,6 +9,7 @@
 #include "control/slave_position.hpp"
 #include "core/format.hpp"
 #include "core/overloaded.hpp"
+#include "mysql/replica_list.hpp"
 
 namespace topology::mysql {
 
@@ -104,6 +105,22 @@ Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {
     std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
   }
   co_return kill_statements(sessions);
+}
+
+Planned end_readers_statements(ControlBackend& backend, std::vector<std::string> hosts, Deadline deadline) {
+  ControlStatement question{"SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'"};
+  const auto rows = co_await ask_one(backend, std::move(question), deadline);
+  if (!rows) {
+    co_return rows.error();
+  }
+  ControlStatements statements;
+  for (std::size_t at = 0; at < rows->size(); ++at) {
+    if (std::ranges::count(hosts, host_of_thread(rows->row(at).text("HOST"), backend.server.key)) > 0) {
+      const auto id = rows->row(at).number<std::uint64_t>("ID").value_or(0);
+      statements.push_back(end_session_statement(id, Need::end_sessions));
+    }
+  }
+  co_return statements;
 }
 
 Planned persist_statements(ControlBackend& backend, Deadline deadline) {
@@ -321,6 +338,11 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
           },
           [&](const ResetGtids& reset) { return at_once(reset_statements(version, reset)); },
           [&](const ReplayEvents& replay) { return at_once(replay_statements(version, replay)); },
+          [&](const ChangeOutsideChannel& outside) {
+            return std::visit([&](const auto& inner) { return statements_for(backend, inner, deadline); },
+                              outside.change);
+          },
+          [&](const EndLogReaders& end) { return end_readers_statements(backend, end.hosts, deadline); },
           [](const CloneFrom& clone) { return at_once(clone_statements(clone)); },
           [&](const SetVariable& set) { return one(variable_text(version, set), Need::variables); },
           [](const InstallPlugin& plugin) {

@@ -28,6 +28,9 @@ SessionIds still_listed(SessionIds wanted, const ResultSet& sessions) {
 // more of them end; a new list drops them all. Later sessions are left out, so the work only shrinks.
 ControlBackend::Answer<std::size_t> end_clients(ControlBackend& backend, Deadline deadline) {
   using Clock = std::chrono::steady_clock;
+  if (backend.refuses_changes) {
+    co_return refused_change(backend);
+  }
   const auto timeout = deadline - Clock::now();
   const Change change = EndClientSessions();
   backend.surviving_sessions.reset();

@@ -21,6 +21,7 @@ struct ConnectedServer {
   ServerIdentity identity;
   std::uint64_t connection_id = 0;
   bool has_performance_schema = false;
+  decltype(ConnectOptions::is_outside) is_outside{};
 };
 
 // Transactions, or coordinates in the binary log of a channel's source.
@@ -74,9 +75,16 @@ class ControlBackend {
   decltype(ConnectOptions::on_statement) on_statement;
   std::function<boost::asio::awaitable<bool>()> renew_lease;  // see ServerControl::hold_lease()
   std::chrono::steady_clock::time_point lease_confirmed_at;
+  bool refuses_changes = false;
+  bool assumes_privileges = false;  // on a model: the account of an observer need not have those for changes
   // The sessions that the last call of end_clients() has listed and not ended. Nothing if it could not list them.
   std::optional<std::vector<std::uint64_t>> surviving_sessions;
 };
+
+// See ConnectOptions::refuses_changes.
+[[nodiscard]] inline Error refused_change(const ControlBackend& backend) {
+  return make_error(Errc::unsafe, backend.server.key.to_string() + " is not changed, because ObserveOnly is set");
+}
 
 [[nodiscard]] ControlBackend::Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement,
                                                         Deadline deadline);

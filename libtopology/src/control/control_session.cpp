@@ -243,7 +243,7 @@ asio::awaitable<Result<ServerState>> ControlSession::read_state(Deadline deadlin
     co_return answers.error();
   }
   const StateRows rows{(*answers)[0], (*answers)[1], (*answers)[2]};
-  co_return decode_state(server.key, server.version, rows);
+  co_return decode_state(server.key, server.version, rows, server.is_outside);
 }
 
 asio::awaitable<Result<BinlogCoordinates>> ControlSession::read_log_position(Deadline deadline) {

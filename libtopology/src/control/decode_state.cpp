@@ -6,6 +6,7 @@
 
 #include "control/slave_position.hpp"
 #include "core/gtid_list.hpp"
+#include "core/outside_channels.hpp"
 #include "mysql/decode.hpp"
 
 namespace topology::mysql {
@@ -109,11 +110,15 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
 
 }  // namespace
 
-Result<ServerState> decode_state(const InstanceKey& key, const ServerVersion& version, const StateRows& rows) {
+Result<ServerState> decode_state(const InstanceKey& key, const ServerVersion& version, const StateRows& rows,
+                                 const std::function<bool(const InstanceKey&)>& is_outside) {
   if (rows.variables.empty()) {
     return make_error(Errc::unsupported, key.to_string() + ": the server does not show its variables");
   }
   auto state = without_sets(key, version, rows);
+  if (is_outside) {
+    set_apart(state, [&](const ReplicationChannel& channel) { return is_outside(channel.source); });
+  }
   const auto variables = rows.variables.row(0);
   auto executed = executed_set(variables, state);
   auto purged = TransactionSet::parse(version.flavour, variables.text("gtid_purged"));

@@ -1,6 +1,8 @@
 // Turns the rows that ServerControl reads into a ServerState.
 #pragma once
 
+#include <functional>
+
 #include "topology/mysql/result_set.hpp"
 #include "topology/server_state.hpp"
 
@@ -14,7 +16,8 @@ struct StateRows {
 
 // Errors: Errc::parse_error for GTIDs that cannot be read.
 [[nodiscard]] Result<ServerState> decode_state(const InstanceKey& key, const ServerVersion& version,
-                                               const StateRows& rows);
+                                               const StateRows& rows,
+                                               const std::function<bool(const InstanceKey&)>& is_outside = {});
 
 // The receiver has been started, and has neither connected nor failed yet.
 [[nodiscard]] inline bool is_starting(const ReplicationChannel& channel) noexcept {

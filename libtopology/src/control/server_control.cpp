@@ -40,6 +40,9 @@ asio::awaitable<Result<void>> confirm_lease(ControlBackend& backend) {
 
 asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change change, ControlStatements questions,
                                            Deadline deadline) {
+  if (backend.refuses_changes) {
+    co_return refused_change(backend);
+  }
   if (std::holds_alternative<EndClientSessions>(change)) {
     const auto ended = co_await end_clients(backend, deadline);
     co_return ended ? Result<void>() : Result<void>(ended.error());
@@ -70,12 +73,18 @@ ServerControl::~ServerControl() = default;
 asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::open(asio::any_io_executor executor,
                                                                             ConnectOptions options, Deadline deadline) {
   auto on_statement = std::move(options.on_statement);
-  const auto connect = options.model ? ModelSession::connect : ControlSession::connect;
+  auto is_outside = options.is_outside;
+  const bool only_observes = options.refuses_changes;
+  const bool is_model = options.model != nullptr;
+  const auto connect = is_model ? ModelSession::connect : ControlSession::connect;
   auto connecting = connect(std::move(executor), std::move(options), deadline);
   auto backend = co_await without_throwing(std::move(connecting));
   if (!backend) {
     co_return backend.error();
   }
+  (*backend)->server.is_outside = std::move(is_outside);
+  (*backend)->refuses_changes = only_observes && !is_model;
+  (*backend)->assumes_privileges = only_observes && is_model;
   (*backend)->on_statement = std::move(on_statement);
   co_return std::unique_ptr<ServerControl>(new ServerControl(std::move(*backend)));
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "core/ascii.hpp"
+#include "core/outside_channels.hpp"
 #include "topology/mysql_gtid_set.hpp"
 
 namespace topology {
@@ -127,7 +128,7 @@ class ErrantFinder {
     // Channels tell of sources that cannot be seen.
     const auto add_around = [&add](const Instance& instance) {
       add(instance.group.name);
-      for (const auto& channel : instance.channels) {
+      for (const auto& channel : all_channels(instance)) {
         add(channel.source_uuid);
       }
     };

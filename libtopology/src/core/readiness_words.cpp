@@ -136,6 +136,16 @@ std::string_view to_string(Kind kind) noexcept {
       return "rewind";
     case Kind::destroyed_gtids:
       return "destroyed-gtids";
+    case Kind::source_channel:
+      return "source-channel";
+    case Kind::source_broken:
+      return "source-broken";
+    case Kind::standby:
+      return "standby";
+    case Kind::observe_only:
+      return "observe-only";
+    case Kind::stream:
+      return "stream";
     case Kind::galera:
       return "galera";
   }
@@ -152,7 +162,7 @@ std::string_view to_string(PlannedAction::Stage stage) noexcept {
 
 bool is_intended(Kind kind) noexcept {
   return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica ||
-         kind == Kind::durability;
+         kind == Kind::durability || kind == Kind::observe_only;
 }
 
 bool ClusterReadiness::is_ready() const noexcept {

@@ -110,6 +110,10 @@ void Discovery::stretch_polls(double factor) {
   fleet_->stretch_polls(factor);
 }
 
+void Discovery::set_boundary(ClusterBoundary boundary) {
+  fleet_->set_boundary(std::move(boundary));
+}
+
 void Discovery::note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration) {
   fleet_->note_donor(donor, master, duration);
 }

@@ -75,6 +75,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
   void stretch_polls(double factor) { poll_stretch_ = std::max(1.0, factor); }
+  void set_boundary(ClusterBoundary boundary) { boundary_ = std::move(boundary); }
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);
   void amend(const InstanceKey& key, const std::function<void(Instance&)>& change);
   std::shared_ptr<const Topology> topology();
@@ -118,6 +119,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void rename(const FleetEntryPtr& entry, const InstanceKey& wanted);
   void rename_for_neighbours(const FleetEntry& entry, const InstanceKey& name);
   boost::asio::awaitable<std::shared_ptr<const Instance>> with_fleet_names(std::shared_ptr<const Instance> instance);
+  std::shared_ptr<const Instance> with_boundary(std::shared_ptr<const Instance> instance, const Instance* before) const;
   std::shared_ptr<const Instance> without_donors(std::shared_ptr<const Instance> instance);
   std::optional<InstanceKey> find_source(const Instance& replica, const ReplicationChannel& channel);
   boost::asio::awaitable<ObservationResult> fresh_look(FleetEntryPtr entry);
@@ -179,6 +181,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::unordered_map<std::string, std::set<InstanceKey>> by_uuid_;                          // entries that once had it
   std::unordered_map<InstanceKey, std::chrono::steady_clock::time_point> forgotten_until_;  // by plain name
   std::unordered_map<InstanceKey, Donor> donors_;
+  ClusterBoundary boundary_;
   std::deque<StoredSample> samples_;
   std::minstd_rand random_{std::random_device{}()};
 

@@ -3,11 +3,13 @@
 #include <iterator>
 #include <utility>
 
+#include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "discovery/fleet.hpp"
 #include "discovery/master_changes.hpp"
 #include "discovery/poll_schedule.hpp"
 #include "topology/instance_name.hpp"
+#include "topology/transaction_set.hpp"
 
 namespace topology {
 
@@ -171,6 +173,7 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
     check_moved_sources(*measured);
     measured = co_await with_outside_names(entry, measured, outcome.address);
     instance = co_await with_fleet_names(std::move(measured));
+    instance = with_boundary(std::move(instance), entry->observation->instance.get());
     instance = with_found_replicas(entry, std::move(instance), outcome);
     name = co_await better_name(entry, instance);
     if (entry->stopped) {
@@ -226,6 +229,29 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   }
   events_.on_observed(*now, entry->announced ? before.get() : nullptr);
   entry->announced = true;
+}
+
+std::shared_ptr<const Instance> Fleet::with_boundary(std::shared_ptr<const Instance> instance,
+                                                     const Instance* before) const {
+  const auto is_outside = [&](const ReplicationChannel& channel) {
+    const bool was_outside = before != nullptr && std::ranges::count(before->outside_channels, channel.source,
+                                                                     &ReplicationChannel::source) > 0;
+    return boundary_ ? boundary_(*instance, channel.source).value_or(was_outside) : was_outside;
+  };
+  if (std::ranges::none_of(instance->channels, is_outside)) {
+    return instance;
+  }
+  auto copy = std::make_shared<Instance>(*instance);
+  set_apart(*copy, is_outside);
+  if (copy->channels.empty()) {  // it is no replica, so its own writes count, and it does not lag
+    const auto applied = MariadbGtidPosition::parse(copy->executed_gtid_set);
+    const auto logged = MariadbGtidPosition::parse(copy->gtid_binlog_state);
+    if (copy->version.is_mariadb() && applied && logged) {
+      copy->executed_gtid_set = applied->united(*logged).to_string();
+    }
+    copy->lag.reset();
+  }
+  return copy;
 }
 
 void Fleet::try_name(const FleetEntryPtr& entry, std::shared_ptr<const Instance> instance, InstanceKey name) {

@@ -143,7 +143,7 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
          has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
          is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id, started,
-         bytes_received] = value;
+         bytes_received, outside_channels, dump_hosts] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);
@@ -182,6 +182,8 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
   visit("transaction_read_only", transaction_read_only);
   visit("gtid_domain_id", gtid_domain_id);
   visit("bytes_received", bytes_received);
+  visit("outside_channels", outside_channels);
+  visit("dump_hosts", dump_hosts);
 }
 
 void each_field(Is<ProbeWarning> auto& value, auto&& visit) {

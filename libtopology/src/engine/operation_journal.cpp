@@ -27,7 +27,9 @@ BOOST_DESCRIBE_STRUCT(CloneFrom, (), (donor))
 BOOST_DESCRIBE_STRUCT(SetVariable, (), (name, value))
 BOOST_DESCRIBE_STRUCT(InstallPlugin, (), (name, library))
 BOOST_DESCRIBE_STRUCT(ProvideAccount, (), (user, host, privileges, is_logged))
-BOOST_DESCRIBE_STRUCT(ReplayEvents, (), (commits))  // without the rows
+BOOST_DESCRIBE_STRUCT(ReplayEvents, (), (commits))   // without the rows
+BOOST_DESCRIBE_STRUCT(ChangeOutsideChannel, (), ())  // it is never pending
+BOOST_DESCRIBE_STRUCT(EndLogReaders, (), (hosts))
 }  // namespace topology::mysql
 
 namespace topology::operations {

@@ -146,9 +146,11 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
 
 Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change) {
   const auto* const access = std::get_if<mysql::SetWriteAccess>(&change);
-  if (access == nullptr || access->access != mysql::WriteAccess::writable || server.is_checked_process() ||
-      !term_of(operation, server)) {
+  if (access == nullptr || access->access != mysql::WriteAccess::writable) {
     return {};
+  }
+  if (server.is_checked_process() || !term_of(operation, server)) {
+    return check_not_standby(operation, server);
   }
   return refusal("{} is left read-only: it has restarted since it was checked", server.key());
 }
@@ -174,6 +176,24 @@ boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& repli
     recovery::TermEvent event = recovery::term::Discard{replica.key(), recovery::logged_by(source.state)};
     [[maybe_unused]] const auto stored = co_await change_term(operation, source, std::move(event));
   }
+}
+
+std::optional<OutsideSource> outside_source_of(const Operation& operation, const Server& member) {
+  const auto& terms = operation.options.write_terms;
+  return terms ? terms->outside_source(member.key()) : std::nullopt;
+}
+
+bool is_standby(const Operation& operation, const Server& member) {
+  const auto source = outside_source_of(operation, member);
+  return source && source->is_standby;
+}
+
+// The dry run of a promotion has not ended the declaration.
+Result<void> check_not_standby(const Operation& operation, const Server& server) {
+  const bool is_promotion = operation.row != nullptr && operation.row->kind == Kind::promote;
+  return is_promotion || !is_standby(operation, server)
+             ? Result<void>()
+             : refusal(Refusal::standby, "{} belongs to a standby cluster; use promote", server.key());
 }
 
 Done record_in_term(Operation& operation, Server& server, const mysql::Change& change) {

@@ -4,6 +4,7 @@
 #include "engine/operation.hpp"
 #include "recovery/data_mark.hpp"
 #include "recovery/write_term.hpp"
+#include "topology/outside_source.hpp"
 
 namespace topology {
 
@@ -34,6 +35,9 @@ class WriteTerms {
   [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
   // Under any name of the server; null if it has never answered.
   [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
+  [[nodiscard]] virtual std::optional<OutsideSource> outside_source(const InstanceKey& member) const = 0;
+  // Replaces or ends the declaration of the master's cluster, and returns when that is stored.
+  [[nodiscard]] virtual operations::Done declare(InstanceKey master, std::optional<OutsideSource> source) = 0;
 };
 
 namespace operations {
@@ -62,6 +66,11 @@ namespace operations {
 [[nodiscard]] Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change);
 // And this after a change has been read back.
 void note_result(const Operation& operation, const Server& server);
+
+[[nodiscard]] std::optional<OutsideSource> outside_source_of(const Operation& operation, const Server& member);
+[[nodiscard]] bool is_standby(const Operation& operation, const Server& member);
+// Every change that makes a server writable passes this check.
+[[nodiscard]] Result<void> check_not_standby(const Operation& operation, const Server& server);
 
 }  // namespace operations
 }  // namespace topology

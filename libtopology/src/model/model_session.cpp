@@ -86,6 +86,7 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
   auto model = std::move(options.model);
   const auto key = options.server;
   const auto source_name = options.source_name();
+  const auto is_outside = options.is_outside;
   const bool logs_in = !options.held_session;
   std::unique_ptr<ControlBackend> real;
   if (const auto known = model->servers.find(key); known == model->servers.end() || known->second.is_real) {
@@ -94,6 +95,7 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
       co_return connected;
     }
     real = std::move(*connected);
+    real->server.is_outside = is_outside;
     const auto read = co_await read_into(*model, *real, deadline);
     if (!read) {
       co_return read.error();
@@ -199,7 +201,7 @@ ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline)
 
 // What the real server would say to a statement for which the account lacks the privilege.
 ModelSession::Answer<void> ModelSession::check_privileges(const ControlStatements& statements, Deadline deadline) {
-  if (real_ && !grants_) {
+  if (real_ && !grants_ && !assumes_privileges) {
     ControlStatement question{.text = "SHOW GRANTS"};
     auto rows = co_await ask_one(*real_, std::move(question), deadline);
     grants_ = rows ? std::move(*rows) : ResultSet();

@@ -7,6 +7,7 @@
 
 #include "control/change_source.hpp"
 #include "core/gtid_list.hpp"
+#include "core/outside_channels.hpp"
 #include "core/overloaded.hpp"
 
 namespace topology::mysql {
@@ -64,7 +65,7 @@ TransactionSet part_from(const TransactionSet& retrieved, const ServerState& sou
   if (retrieved.mysql() == nullptr) {
     return logged_part(retrieved, source);
   }
-  const bool applies_others = !source.channels.empty() || !model.is_group_member || model.is_group_member(source.key);
+  const bool applies_others = has_channels(source) || !model.is_group_member || model.is_group_member(source.key);
   MysqlGtidSet part;
   for (const auto& [writer, intervals] : retrieved.mysql()->sources()) {
     const bool is_known =
@@ -139,6 +140,22 @@ void change_source(ServerState& state, ReplicationChannel& channel, const Source
   if (change.threads == ThreadsAfterChange::both || change.threads == ThreadsAfterChange::applier) {
     switch_threads(channel, ReplicationThreads::applier, true);
   }
+}
+
+// The source is not in the model, so nothing arrives from it.
+void change_outside_channel(ServerState& state, const ChangeOutsideChannel& outside) {
+  auto& channels = state.outside_channels;
+  const auto name = std::visit([](const auto& inner) { return inner.channel; }, outside.change);
+  auto channel = std::ranges::find(channels, name, &ReplicationChannel::name);
+  if (channel == channels.end()) {
+    channel = channels.emplace(channel);
+    channel->name = name;
+  }
+  std::visit(Overloaded{[&](const SourceChange& source) { change_source(state, *channel, source); },
+                        [&](const StartThreads& start) { switch_threads(*channel, start.threads, true); },
+                        [&](const StopThreads& stop) { switch_threads(*channel, stop.threads, false); },
+                        [&](const ForgetSource&) { channels.erase(channel); }},
+             outside.change);
 }
 
 void reset_gtids(ServerState& state, const ResetGtids& reset) {
@@ -230,6 +247,7 @@ void ServerModel::apply(Server& server, const Change& change) {
                           std::ranges::for_each(state.channels, [](auto& each) { each.last_sql_errno = 0; });
                         },
                         [&](const ResetGtids& reset) { reset_gtids(state, reset); },
+                        [&](const ChangeOutsideChannel& outside) { change_outside_channel(state, outside); },
                         [&](const CloneFrom& clone) {
                           ReplicationChannel from_donor;
                           from_donor.source = clone.donor;

@@ -124,6 +124,7 @@ class Decoder {
 
   void read_replicas() {
     auto list = merge_replicas(results_.get(Part::replicas), results_.get(Part::dump_threads), context_.key);
+    instance().dump_hosts = dump_hosts_of(results_.get(Part::dump_threads), context_.key);
     auto& replicas = instance().replicas;
     replicas = std::move(list.replicas);
     std::ranges::move(decode_ndb_sql_nodes(results_.get(Part::ndb_sql_nodes), results_.get(Part::status)),

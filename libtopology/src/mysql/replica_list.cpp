@@ -16,14 +16,6 @@ bool is_loopback(std::string_view host) noexcept {
   return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
-// "host:port" of a connection, where host may be an IPv6 address without brackets.
-std::string host_of_thread(std::string_view text, const InstanceKey& own) {
-  const auto colon = text.rfind(':');
-  const auto host = text.substr(0, colon);
-  const bool same_machine = host == "localhost" || (is_loopback(host) && !is_loopback(own.hostname));
-  return std::string(same_machine ? std::string_view(own.hostname) : host);
-}
-
 // SHOW SLAVE HOSTS of MariaDB fills an empty report_host with the connection's host.
 std::string host_of_row(std::string_view host, const InstanceKey& own) {
   return std::string(host == "localhost" ? std::string_view(own.hostname) : host);
@@ -132,6 +124,18 @@ ReplicaList merge_replicas(const ResultSet& registered, const ResultSet& dump_th
   }
   result.replicas = distinct(std::move(result.replicas));
   return result;
+}
+
+// "host:port" of a connection, where host may be an IPv6 address without brackets.
+std::string host_of_thread(std::string_view text, const InstanceKey& own) {
+  const auto colon = text.rfind(':');
+  const auto host = text.substr(0, colon);
+  const bool same_machine = host == "localhost" || (is_loopback(host) && !is_loopback(own.hostname));
+  return std::string(same_machine ? std::string_view(own.hostname) : host);
+}
+
+std::vector<std::string> dump_hosts_of(const ResultSet& dump_threads, const InstanceKey& own) {
+  return read_thread_hosts(dump_threads, own);
 }
 
 ReplicaListing listing_of(const ResultSet& registered, const ResultSet& dump_threads, const InstanceKey& own) {

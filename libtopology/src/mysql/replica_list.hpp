@@ -30,4 +30,9 @@ struct ReplicaList {
 [[nodiscard]] ReplicaListing listing_of(const ResultSet& registered, const ResultSet& dump_threads,
                                         const InstanceKey& own);
 
+// The host in the HOST column of the process list of the server `own`.
+[[nodiscard]] std::string host_of_thread(std::string_view text, const InstanceKey& own);
+// Sorted, with one entry for each thread.
+[[nodiscard]] std::vector<std::string> dump_hosts_of(const ResultSet& dump_threads, const InstanceKey& own);
+
 }  // namespace topology::mysql

@@ -6,6 +6,8 @@ target_sources(topology_recovery PRIVATE
   errant_gtids.cpp
   events.cpp
   moves.cpp
+  outside_channel.cpp
+  outside_source.cpp
   placements.cpp
   pseudo_gtid.cpp
   questions.cpp

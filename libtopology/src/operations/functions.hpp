@@ -34,6 +34,11 @@ Done change_role(Operation& operation, Server& server);
 Done repair(Operation& operation, Server& server);
 Done kill_query(Operation& operation, Server& server);
 
+// outside_source.cpp
+Done declare_source(Operation& operation, Server& master);
+Done end_source(Operation& operation, Server& master);
+Done promote_standby(Operation& operation, Server& master);
+
 // binary_logs.cpp
 Done flush_logs(Operation& operation, Server& server);
 Done purge_logs(Operation& operation, Server& server);

@@ -32,6 +32,12 @@ Function function_of(Kind kind) {
       return {rebuild};
     case Kind::rehearse_rescue:
       return {rehearse_rescue};
+    case Kind::set_source:
+      return {declare_source};
+    case Kind::remove_source:
+      return {end_source};
+    case Kind::promote:
+      return {promote_standby};
     case Kind::repair:
       return {repair};
     case Kind::move:

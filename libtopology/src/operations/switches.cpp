@@ -207,7 +207,10 @@ Done check_reopening(Operation& operation, Server& master, const std::vector<Ser
 // A master passes the same checks as in a recovery, and gets a write term. A server that takes writes beside a writable
 // master, or as a replica, gets none.
 Done prepare_reopening(Operation& operation, Server& server) {
-  auto done = co_await check_abandoned_commits(operation, server);
+  auto done = check_not_standby(operation, server);
+  if (done) {
+    done = co_await check_abandoned_commits(operation, server);
+  }
   if (!done || !server.state.read_only) {
     co_return done;
   }
@@ -291,7 +294,7 @@ Done change_replication(Operation& operation, Server& replica) {
 
 Done change_role(Operation& operation, Server& server) {
   using mysql::WriteAccess;
-  const auto kind = operation.row->kind;
+  const auto kind = operation.row->kind == Kind::promote ? Kind::read_only : operation.row->kind;
   const auto& state = server.state;
   Changes changes;
   if (kind == Kind::read_only && !is_on(operation)) {
@@ -352,6 +355,8 @@ Done repair(Operation& operation, Server& server) {
         std::holds_alternative<mysql::SemiSyncSource>(change) || std::holds_alternative<mysql::SemiSyncReplica>(change);
     return (is_role && keeps_roles) || std::holds_alternative<mysql::SetVariable>(change) ||
            std::holds_alternative<mysql::InstallPlugin>(change) ||
+           std::holds_alternative<mysql::ChangeOutsideChannel>(change) ||
+           std::holds_alternative<mysql::EndLogReaders>(change) ||
            std::holds_alternative<mysql::ProvideAccount>(change) || std::holds_alternative<mysql::WriteMarker>(change);
   };
   // A rule compares the state with a probe, in which each source has the name that the topology uses.

@@ -374,7 +374,7 @@ Done make_candidate_writable(Operation& operation, Server& master, const Takeove
   parts.push_back(operation.save());
   parts.push_back(change_term(operation, master, std::move(open)));
   auto done = co_await all_of(std::move(parts));
-  if (done) {
+  if (done && !is_standby(operation, master)) {
     const SetWriteAccess writable{WriteAccess::writable};
     done = co_await operation.attempt(candidate, writable);
   }
@@ -411,7 +411,8 @@ Done take_over(Operation& operation, Server& master) {
     const auto begun = Clock::now();
     done = co_await make_candidate_writable(operation, master, takeover.setup());
     if (done) {
-      operation.step(Step::promote, begun, operation.takeover->candidate, "takes writes");
+      operation.step(Step::promote, begun, operation.takeover->candidate,
+                     is_standby(operation, master) ? "is left read-only" : "takes writes");
       limit_silence(master, takeover.setup(), std::nullopt);
       takeover.setup().candidate->limit_silence(silence_limit);  // its failover would wait for the takeover's end
     }

@@ -1,4 +1,5 @@
 // What a takeover finds out while the master still takes writes.
+#include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "engine/acknowledgements.hpp"
 #include "engine/reopening.hpp"
@@ -9,6 +10,7 @@
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/moves.hpp"
+#include "operations/outside_channel.hpp"
 #include "operations/takeover.hpp"
 #include "recovery/following.hpp"
 
@@ -237,8 +239,11 @@ Result<void> check_master(Operation& operation, const Server& master, const Serv
     return refusal("the co-master {} is writable already; to have one writer, use set-read-only on the other",
                    candidate.key());
   }
-  for (const auto& other : master.state.channels) {
-    if (&other != own && (is_started(other.io_thread) || is_started(other.sql_thread))) {
+  const auto* const declared = declared_channel(operation, master);
+  for (const auto& other : all_channels(master.state)) {
+    const bool is_known =
+        (own != nullptr && other.name == own->name) || (declared != nullptr && other.name == declared->name);
+    if (!is_known && (is_started(other.io_thread) || is_started(other.sql_thread))) {
       const auto& warning = operation.report.warnings.emplace_back(
           format("{} replicates from {} on channel '{}', whose writes would not reach {}", master.key(), other.source,
                  other.name, candidate.key()));
@@ -332,6 +337,12 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   const auto* const channel = channel_from(operation, candidate, master);
   if (channel == nullptr) {
     co_return refusal("{} no longer replicates from {}", candidate.key(), master.key());
+  }
+  if (described(operation, candidate).has_new_logs) {
+    operation.report.warnings.push_back(
+        format("the binary logs of {} begin with its recent rebuild, so a reader that has paused since before it "
+               "cannot continue",
+               candidate.key()));
   }
   plan.candidate = candidate.key();
   plan.channel = channel->name;

@@ -1,6 +1,7 @@
 // The changes of a takeover that are made while the old master still takes writes.
 #include "engine/waits.hpp"
 #include "operations/moves.hpp"
+#include "operations/outside_channel.hpp"
 #include "operations/takeover.hpp"
 
 namespace topology::operations {
@@ -45,6 +46,21 @@ Done open_ring(Operation& operation, Server& master, Server& candidate, const Ta
   co_return done;
 }
 
+// A repair gives the declared channel to whichever server is the master afterwards. Any other channel goes only if the
+// old master needs its name.
+Done give_up_outside_channels(Operation& operation, Server& master, const TakeoverPlan& plan) {
+  const auto* const declared = declared_channel(operation, master);
+  auto channels = master.state.outside_channels;
+  std::erase_if(channels, [&](const ReplicationChannel& each) {
+    return each.name != plan.channel && (declared == nullptr || each.name != declared->name);
+  });
+  auto done = Result<void>();
+  for (std::size_t at = 0; done && at < channels.size(); ++at) {
+    done = co_await remove_outside_channel(operation, master, channels[at], RelayLog::fetched_again);
+  }
+  co_return done;
+}
+
 }  // namespace
 
 // A replica that is a semi-sync source has given up waiting, and would start so as the master: its role is switched on
@@ -66,6 +82,9 @@ Done prepare_takeover(Operation& operation, Server& master, const TakeoverSetup&
   auto done = Result<void>();
   if (const auto* const lock = master.lock_session(); setup.needs_lock && (lock == nullptr || !lock->is_alive())) {
     done = co_await master.open_lock_session();
+  }
+  if (done) {
+    done = co_await give_up_outside_channels(operation, master, plan);
   }
   if (done) {
     done = co_await operation.apply(std::move(phase));

@@ -22,6 +22,7 @@ target_sources(topology_supervisor PRIVATE
   own_settings.cpp
   obstacles.cpp
   operation_locks.cpp
+  outside_sources.cpp
   plan.cpp
   planning.cpp
   policy.cpp
@@ -42,5 +43,6 @@ target_sources(topology_supervisor PRIVATE
   return_rules.cpp
   role_rules.cpp
   stalled_master.cpp
-  step_remarks.cpp)
+  step_remarks.cpp
+  stream_replica.cpp)
 orchestrator_add_headers(topology supervisor supervisor/recommendations.hpp)

@@ -11,6 +11,7 @@ namespace topology {
 BOOST_DESCRIBE_STRUCT(RewindProgress, (),
                       (stage, data_id, logged, transactions, target, slave_position, saved_to, destroyed))
 BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
+BOOST_DESCRIBE_STRUCT(OutsideSource, (), (server, channel, tls, is_standby, former_master, is_closing))
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
 BOOST_DESCRIBE_STRUCT(CommitHolders, (),
                       (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed,
@@ -33,12 +34,16 @@ BOOST_DESCRIBE_STRUCT(RaisedLimit, (), (configured, previous, raised))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
                        unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining))
+BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master))
+BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
+BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
-                       interrupted, limits_timeout, master_address, departed, restoration))
+                       interrupted, limits_timeout, master_address, departed, restoration, source, undeclared_sources,
+                       is_closed_by_hand, log_starts, stream))
 
 namespace {
 

@@ -11,6 +11,7 @@
 #include "recovery/write_term.hpp"
 #include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
+#include "topology/outside_source.hpp"
 #include "topology/supervisor/records.hpp"
 #include "topology/topology.hpp"
 
@@ -34,6 +35,32 @@ struct KeptReplica {
   std::string address{};     // by which the master lists its session
 
   friend bool operator==(const KeptReplica&, const KeptReplica&) = default;
+};
+
+// A source outside the cluster that is not declared, or no longer.
+struct UndeclaredSource {
+  InstanceKey server{};
+  InstanceKey master{};  // that was last seen with its channel; none if the channel is to be removed from every member
+
+  friend bool operator==(const UndeclaredSource&, const UndeclaredSource&) = default;
+};
+
+// When a rebuild has deleted a member's binary logs.
+struct LogStart {
+  InstanceKey server{};
+  std::chrono::sys_seconds at{};
+
+  friend bool operator==(const LogStart&, const LogStart&) = default;
+};
+
+// Where the readers of the binary log are sent; see follow_stream().
+struct Stream {
+  InstanceKey replica{};
+  std::optional<TransactionSet> floor{};  // during a move: what the next replica must have applied
+  InstanceKey former{};                   // until the sessions of its readers have been ended
+  Time since{};                           // when `replica` was chosen
+
+  friend bool operator==(const Stream&, const Stream&) = default;
 };
 
 struct ClusterRecord {
@@ -61,7 +88,13 @@ struct ClusterRecord {
   // since.
   std::vector<InstanceKey> departed{};
   std::string restoration{};  // OperationStore::restoration() when the record was stored; "" in memory
+  std::optional<OutsideSource> source{};
+  std::vector<UndeclaredSource> undeclared_sources{};
+  bool is_closed_by_hand = false;  // an operator has made the master read-only beside an undeclared source
+  std::vector<LogStart> log_starts{};
+  Stream stream{};
 
+  [[nodiscard]] bool is_standby() const noexcept { return source && source->is_standby; }
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
 
   // The server that `holders` is about.
@@ -96,7 +129,7 @@ struct ClusterRecord {
     return durability != Durability::undeclared || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
   }
   [[nodiscard]] bool is_worth_storing() const noexcept {
-    return has_settings() || members.size() > 1 || !notes.empty();
+    return has_settings() || members.size() > 1 || !notes.empty() || source;
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

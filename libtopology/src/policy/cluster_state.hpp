@@ -78,7 +78,8 @@ struct ClusterState {
                                          Readings readings) {
   const auto& record = view.record_of(cluster.id);
   const auto* const master = serving_master(*view.topology, cluster);
-  const bool is_recorded = master != nullptr && record.master == master->key() && !readings.may_be_deposed;
+  const bool is_recorded =
+      master != nullptr && record.master == master->key() && !readings.may_be_deposed && !record.is_standby();
   return {cluster,
           view,
           policy,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "policy/stream_replica.hpp"
 #include "recovery/assessment.hpp"
 #include "safety/server_ids.hpp"
 
@@ -23,6 +24,7 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   contender.lag = node.instance()->lag;
   contender.id_conflicts = safety::id_conflicts_of(*view.topology, node.key());
   contender.may_hold = view.note_on(node.key()).may_hold;
+  contender.has_new_logs = has_new_logs(node, view, settings);
   if (node.matches(settings.never_promotes)) {
     contender.veto = "PromotionIgnoreHostnameFilters matches its name";
   } else if (maintenance_of(*view.annotations, node.key(), view.now) != nullptr) {

@@ -83,9 +83,13 @@ class Scope {
       lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.actual);
     }
     lost.durability = lost.standby_of ? Durability::undeclared : declared;
+    if (const auto* const node = view_.find(lost.key)) {
+      lost.log_readers = log_readers_of(*view_.topology, *node).hosts;
+    }
     if (lost.durability != Durability::wait) {
       return;
     }
+    lost.stream_replica = record.stream.replica;
     lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.wanted);
     lost.refuses_connections = details_.refuses_connections;
     if (record.last_writer() == lost.key) {

@@ -22,14 +22,15 @@ constexpr auto hold_table = [] {
       {recovery,         true,  true,  server,  server,     none,   "Replace a failed server, or make a master writable"},
       {receiver_test,    true,  true,  none,    server,     none,   "Restart a receiver to test a silent master"},
       {reconnection,     false, false, none,    server,     none,   "Restart a receiver that waits to retry, when its master is back or commits without it"},
-      {quarantine,       true,  false, none,    server,     none,   "Detach an old co-master that has diverged, or end its semi-sync source role; under `wait`, stop the semi-sync receivers of an unfenced old master"},
+      {quarantine,       true,  false, none,    server,     none,   "Detach an old co-master that has diverged, or end its semi-sync source role; under `wait`, stop the semi-sync receivers of an unfenced old master; remove the outside channel of a member that is not the master"},
       {essential_repair, false, false, none,    none,       none,   "Under `wait`, restore a semi-sync replica's role, or let a master write alone"},
-      {completion,       true,  true,  server,  server,     server, "Complete what an interrupted recovery or operation has left"},
+      {completion,       true,  true,  server,  server,     server, "Complete what an interrupted recovery or operation has left, or give the master its outside channel"},
       {release,          true,  true,  master,  both,       none,   "Reconnect a replica whose master waits, raise that master's `max_connections`, or end a dead replica's session"},
       {replica_move,     true,  true,  server,  server,     none,   "Move a lost replica below the master, or an indirect one below a master that waits"},
       {rejoin,           true,  true,  server,  server,     none,   "Make an old master a replica"},
       {repair,           true,  true,  both,    both,       server, "Any other repair"},
       {rebuild,          true,  true,  server,  server,     server, "Rebuild an old master that has diverged"},
+      {reader_move,      true,  true,  none,    server,     none,   "End the sessions of log readers on the former stream replica"},
       {marker,           false, false, none,    none,       none,   "Write a Pseudo-GTID marker"},
   });
   // clang-format on
@@ -72,6 +73,9 @@ const HoldRule& hold_rule(Activity activity) noexcept {
 
 std::optional<Hold> hold_on(Activity activity, const InstanceKey& server, const Intent& intent) {
   const auto& rule = hold_rule(activity);
+  if (intent.observes_only) {
+    return Hold{Hold::Kind::observe_only, std::string(observe_only_reason)};
+  }
   if (auto hold = hold_of_server(rule, HoldRule::Scope::server, server, intent)) {
     return hold;
   }

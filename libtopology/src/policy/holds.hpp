@@ -22,6 +22,7 @@ enum class Activity {
   rejoin,
   repair,
   rebuild,
+  reader_move,
   marker,
 };
 
@@ -37,6 +38,8 @@ struct HoldRule {
   std::string_view description;  // for the manual
 };
 
+inline constexpr std::string_view observe_only_reason = "ObserveOnly is set, so no server is changed";
+
 // In the order of Activity.
 [[nodiscard]] std::span<const HoldRule> hold_rules() noexcept;
 [[nodiscard]] const HoldRule& hold_rule(Activity activity) noexcept;
@@ -46,7 +49,8 @@ struct HoldRule {
 
 // Whether the hold is about one server, whose faults its operator then expects.
 [[nodiscard]] inline bool is_on_server(const std::optional<Hold>& hold) noexcept {
-  return hold && hold->kind != Hold::Kind::global_switch && hold->kind != Hold::Kind::pause;
+  return hold && hold->kind != Hold::Kind::global_switch && hold->kind != Hold::Kind::pause &&
+         hold->kind != Hold::Kind::observe_only;
 }
 
 }  // namespace topology::supervisor

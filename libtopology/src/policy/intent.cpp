@@ -16,12 +16,14 @@ Intent intent_of(const Cluster& cluster, const FleetView& view, const Supervisor
       .repairs_drift = policy.repairs_drift(cluster),
       .rejoins = own.auto_rejoin_deposed_master.value_or(policy.auto_rejoin_deposed_master),
       .rebuilds = !policy.operations.save_directory.empty() && (policy.rebuilds(cluster) || policy.rewinds(cluster)),
-      .rewinds_only = !policy.rebuilds(cluster)};
+      .rewinds_only = !policy.rebuilds(cluster),
+      .observes_only = policy.observes_only};
 }
 
 Intent intent_at(const InstanceKey& server, const FleetView& view, const SupervisorPolicy& policy) {
   const auto* const node = view.find(server);
-  return node == nullptr ? Intent{view} : intent_of(view.topology->cluster_of(*node), view, policy);
+  return node == nullptr ? Intent{.view = view, .observes_only = policy.observes_only}
+                         : intent_of(view.topology->cluster_of(*node), view, policy);
 }
 
 }  // namespace topology::supervisor

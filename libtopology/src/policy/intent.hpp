@@ -18,6 +18,7 @@ struct Intent {
   bool rejoins = false;  // old masters and lost replicas
   bool rebuilds = false;
   bool rewinds_only = false;  // an automatic rebuild makes no copy
+  bool observes_only = false;
 };
 
 // Both are pure. The policy includes `protect` and `pause`; see follow_operators().

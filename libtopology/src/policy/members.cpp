@@ -65,6 +65,7 @@ class MemberAssessment {
     if (instance != nullptr && instance->is_replica()) {
       status.source = node.master ? topology_.node(*node.master).key() : instance->master_key();
     }
+    status.is_stream = view_.record_of(topology_.cluster_of(master_).id).stream.replica == node.key();
     status.role = &node == &master_                  ? Role::master
                   : is_old_master                    ? Role::old_master
                   : status.source || node.upstream() ? Role::replica

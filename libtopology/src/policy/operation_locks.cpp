@@ -16,7 +16,8 @@ bool OperationLocks::conflicts_with(const OperationLocks& other) const {
 }
 
 bool makes_writable(const operations::OperationRow& row) noexcept {
-  return row.kind == operations::Kind::read_only && row.variant != operations::Variant::on;
+  return row.kind == operations::Kind::promote ||
+         (row.kind == operations::Kind::read_only && row.variant != operations::Variant::on);
 }
 
 bool keeps_cluster_running(const operations::OperationRow& row) noexcept {

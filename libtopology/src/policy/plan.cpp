@@ -3,10 +3,12 @@
 
 #include "policy/indirect_replicas.hpp"
 #include "policy/interrupted_replicas.hpp"
+#include "policy/outside_sources.hpp"
 #include "policy/repair_rules.hpp"
 #include "policy/return_rules.hpp"
 #include "policy/role_rules.hpp"
 #include "policy/stalled_master.hpp"
+#include "policy/stream_replica.hpp"
 
 namespace topology::supervisor {
 
@@ -35,7 +37,7 @@ std::vector<Repair> plan(const ClusterState& state) {
     apply(repair_settings, repair_roles);
   }
   apply(start_interrupted_replicas, release_master, stop_stranded_ackers, move_stranded_replicas,
-        move_up_indirect_replica, return_old_masters);
+        move_up_indirect_replica, return_old_masters, move_outside_channel, serve_readers);
   std::ranges::stable_sort(repairs, std::less(), &Repair::activity);
   return repairs;
 }

@@ -30,7 +30,9 @@ struct Repair {
   [[nodiscard]] bool is_planned() const noexcept { return is_automatic && (changes || operation); }
   // Readiness lists the point. Health knows the other findings from the members and the analysis.
   [[nodiscard]] bool is_readiness_point() const noexcept {
-    return !operation && activity != Activity::release && activity != Activity::reconnection;
+    return (!operation || point.kind == ReadinessPoint::Kind::source_channel ||
+            point.kind == ReadinessPoint::Kind::source_broken) &&
+           activity != Activity::release && activity != Activity::reconnection;
   }
   [[nodiscard]] operations::Request request() const;
 };

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "core/format.hpp"
+#include "core/outside_channels.hpp"
+#include "operations/outside_channel.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/intent.hpp"
 #include "policy/own_settings.hpp"
@@ -62,6 +64,9 @@ class Assessment {
     result_.master = master_.key();
     result_.cluster.pause = own_.pause;
     result_.origins = facts.policy.origins(cluster);
+    if (const auto& source = facts.view.record_of(cluster.id).source; source && !source->is_standby) {
+      result_.origins.push_back(format("set-source: the master also replicates from {}", source->server));
+    }
     if (const auto intent = intent_of(cluster, facts.view, facts.policy); intent.rebuilds) {
       if_not_rewound_ = intent.rewinds_only ? Severity::weakens : Severity::note;
     }
@@ -137,20 +142,30 @@ class Assessment {
     if (master == nullptr) {
       return;
     }
+    const auto& record = facts_.view.record_of(cluster_.id);
+    const auto* const declared =
+        record.source ? operations::outside_channel(*master, record.source->server, facts_.policy.operations) : nullptr;
+    if (record.is_standby()) {
+      const auto lag = declared == nullptr ? std::nullopt : declared->behind_source;
+      add(Severity::note, Kind::standby, master_.key(),
+          format("the cluster is a read-only standby of {}{}", record.source->server,
+                 lag ? format(", and is {} s behind", lag->count()) : ""));
+    }
     std::string sources;
-    for (const auto& channel : master->channels) {
+    for (const auto& channel : all_channels(*master)) {
       const auto source = topology_.find(channel.source);
       const bool is_member = (source && topology_.node(*source).cluster == master_.cluster &&
                               topology_.node(*source).instance() != nullptr) ||
-                             (master_.is_co_master && &channel == master->primary_channel());
-      if (channel.source.is_valid() && is_started(channel.io_thread) && !is_member) {
+                             (master_.is_co_master && channel.source == master->master_key());
+      const bool is_declared = declared != nullptr && declared->name == channel.name;
+      if (channel.source.is_valid() && is_started(channel.io_thread) && !is_member && !is_declared) {
         sources += (sources.empty() ? "" : ", ") + channel.source.to_string();
       }
     }
     if (!sources.empty()) {
       add(Severity::weakens, Kind::outside_source, master_.key(),
           "it replicates from " + sources + ", outside this cluster; its successor would not",
-          "set that replication up on the successor, for example in PostMasterFailoverProcesses");
+          "declare the source with set-source");
     }
   }
 

@@ -105,7 +105,8 @@ class RoleRules {
       const bool may_enlist = !record_.excludes(each->key()) && (!is_last_resort || is_essential(*each));
       if ((has_role(*each) || may_enlist) && !view_.note_on(each->key()).drain &&
           (!has_priorities || each->instance()->semi_sync.priority > 0)) {
-        possible.push_back({each->observation->instance, has_role(*each), is_last_resort});
+        possible.push_back({each->observation->instance, has_role(*each), is_last_resort,
+                            !is_last_resort && each->key() == record_.stream.replica});
       }
     }
     const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;

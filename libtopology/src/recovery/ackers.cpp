@@ -17,9 +17,9 @@ std::vector<InstanceKey> choose_ackers(std::vector<PossibleAcker> replicas, cons
   const auto rank = [&](const PossibleAcker& each) {
     const auto& server = *each.instance;
     const auto& place = server.attributes.data_center;
-    return std::tuple(!place.empty() && place == master.attributes.data_center, !place.empty() && used.contains(place),
-                      -std::int64_t{server.semi_sync.priority}, !server.log_replica_updates, !each.has_role,
-                      each.is_second_choice, server.key);
+    return std::tuple(!each.is_stream, !place.empty() && place == master.attributes.data_center,
+                      !place.empty() && used.contains(place), -std::int64_t{server.semi_sync.priority},
+                      !server.log_replica_updates, !each.has_role, each.is_second_choice, server.key);
   };
   std::vector<InstanceKey> chosen;
   while (chosen.size() < count && !replicas.empty()) {

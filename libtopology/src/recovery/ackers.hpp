@@ -13,6 +13,7 @@ struct PossibleAcker {
   std::shared_ptr<const Instance> instance{};
   bool has_role = false;
   bool is_second_choice = false;  // downtimed, for example
+  bool is_stream = false;         // the stream replica must stay in the write term
 };
 
 // At most `count` replicas from which a successor could get transactions. It prefers other data centers than the

@@ -19,6 +19,7 @@ ServerState observed_state(const Instance& instance) {
   state.log_bin = instance.log_bin;
   state.log_replica_updates = instance.log_replica_updates;
   state.channels = instance.channels;
+  state.outside_channels = instance.outside_channels;
   state.semi_sync = instance.semi_sync;
   state.offline_mode = instance.offline_mode;
   state.transaction_read_only = instance.transaction_read_only;

@@ -2,6 +2,7 @@
 #include "recovery/data_mark.hpp"
 
 #include "core/format.hpp"
+#include "core/outside_channels.hpp"
 #include "core/server_start.hpp"
 
 namespace topology::recovery {
@@ -34,7 +35,7 @@ std::string compare_contents(const ServerState& server, const DataMark& last, co
 }  // namespace
 
 std::string describe_replaced_data(const ServerState& server, const DataMark& last, const DataMark& now) {
-  const bool was_attached = !server.channels.empty() && !last.has_source;
+  const bool was_attached = has_channels(server) && !last.has_source;
   if (is_same_start(last.process, now.process) || server.binlog_state.empty() || was_attached) {
     return "";
   }

@@ -275,6 +275,13 @@ std::string doubt_about_holders(const LostMaster& lost, std::span<const Contende
     const auto known = recorded + static_cast<std::size_t>(std::ranges::count_if(replicas, is_new_client));
     doubts.insert(doubts.end(), clients - std::min(clients, known), "a semi-sync replica is not discovered");
   }
+  const auto is_about_stream = [name = lost.stream_replica.to_string() + " "](const std::string& doubt) {
+    return doubt.starts_with(name);
+  };
+  if (const auto stream = std::ranges::find_if(doubts, is_about_stream);
+      stream != doubts.end() && doubts.size() < needed) {
+    return *stream + ", and its readers may have got transactions that no other replica has";
+  }
   return doubts.size() < needed
              ? ""
              : format("{}, and may have had the only copy of an acknowledged commit", join(doubts, " and "));

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "core/outside_channels.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
 #include "topology/instance.hpp"
@@ -195,7 +196,7 @@ class MariadbHistory final : public MasterHistory {
     if (master == nullptr || master->is_galera_node || gtid.server_id == master_id_) {
       return true;
     }
-    return !master->channels.empty() && sequence_of(known_, gtid.domain, gtid.server_id) > 0;
+    return has_channels(*master) && sequence_of(known_, gtid.domain, gtid.server_id) > 0;
   }
 
   [[nodiscard]] bool is_pardoned(const MariadbGtid& gtid, const Contender& server) const {
@@ -204,10 +205,8 @@ class MariadbHistory final : public MasterHistory {
 
   // A co-master's last writes may not have reached the lost master.
   [[nodiscard]] bool is_source_of_master(std::uint32_t server_id) const {
-    return lost_.instance != nullptr && std::any_of(lost_.instance->channels.begin(), lost_.instance->channels.end(),
-                                                    [server_id](const ReplicationChannel& channel) {
-                                                      return channel.source_server_id == server_id;
-                                                    });
+    return lost_.instance != nullptr &&
+           std::ranges::count(all_channels(*lost_.instance), server_id, &ReplicationChannel::source_server_id) > 0;
   }
 
   // From the time when the server was master: others wrote later in the same domain. A lost master that was built from

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/ascii.hpp"
+#include "core/outside_channels.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
 #include "topology/instance.hpp"
@@ -33,7 +34,7 @@ class MysqlHistory final : public MasterHistory {
       }
       add_uuid(master_uuids_, lost.instance->server_uuid);
       add_uuid(master_uuids_, lost.instance->group.name);
-      for (const auto& channel : lost.instance->channels) {
+      for (const auto& channel : all_channels(*lost.instance)) {
         add_uuid(source_uuids_, channel.source_uuid);
       }
     }

@@ -58,6 +58,7 @@ Rank Ranking::rank(const AssessedCandidate& candidate) const {
           .other_data_center = !masters.data_center.empty() && own.data_center != masters.data_center,
           .other_environment =
               !masters.physical_environment.empty() && own.physical_environment != masters.physical_environment,
+          .has_new_logs = candidate.contender->has_new_logs,
           .backlog = backlog,
           .key = candidate.key()};
 }
@@ -105,6 +106,9 @@ std::string Ranking::explain(const AssessedCandidate& worse, const AssessedCandi
   if (low.other_environment != high.other_environment) {
     return compare_places("environment", own.physical_environment, others.physical_environment, better.key(),
                           lost_.key);
+  }
+  if (low.has_new_logs != high.has_new_logs) {
+    return "was rebuilt, so " + name + " has older binary logs for readers";
   }
   if (low.backlog != high.backlog) {
     return "has " + count_of(low.backlog, "transaction") + " left to apply, " + name + " has " +

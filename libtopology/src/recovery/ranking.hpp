@@ -28,6 +28,7 @@ struct Rank {
   bool lacks_some = false;  // that another one has
   bool other_data_center = false;
   bool other_environment = false;
+  bool has_new_logs = false;
   std::uint64_t backlog = 0;
   InstanceKey key;
 

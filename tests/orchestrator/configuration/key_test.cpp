@@ -24,7 +24,7 @@ TEST_CASE("The table has the 201 legacy keys and 75 of our own, each once, each 
       if (!key.synonym_of.empty()) CHECK(find_key(key.synonym_of) != nullptr);
     }
   }
-  CHECK(names.size() == 302);
+  CHECK(names.size() == 306);
   CHECK(deprecated_keys().size() == 25);
   CHECK(is_deprecated_key("StatusSimpleHealth"));
 }
@@ -33,7 +33,7 @@ TEST_CASE("A dump of the defaults can be read back and gives the defaults") {
   const Configuration defaults;
   const auto outcome = parse_configuration(dump_configuration(defaults), "dump");
   CHECK(to_lines(outcome.diagnostics).empty());
-  CHECK(outcome.draft.origins.size() == 301);  // MaxAutomaticRecoveries is null
+  CHECK(outcome.draft.origins.size() == 305);  // MaxAutomaticRecoveries is null
   for (const Section& section : configuration_sections()) {
     for (const Key& key : section.keys) {
       CAPTURE(key.name);

@@ -62,7 +62,7 @@ Reply channel_status(const Call& call) {
   const auto lag = channel.relay_log.empty() ? Time() : call.world.now - channel.relay_log.front().received;
   const auto known = channel.last_connected;
   return one_row({
-      {word("Channel_Name", "Connection_name"), ""},
+      {word("Channel_Name", "Connection_name"), channel.is_outside ? "outside" : ""},
       {word("Source_Host", "Master_Host"), channel.source_name},
       {word("Source_Port", "Master_Port"), "3306"},
       {"Source_UUID", known == channel.source ? uuid_of(channel.source) : ""},

@@ -127,7 +127,9 @@ struct Receiver {
   bool is_semi_sync = false;
 };
 
+// A server has at most one.
 struct Channel {
+  bool is_outside = false;  // it is named "outside", and is not the default channel
   Host source = 0;
   std::string source_name{};    // begins with "//" when it is detached
   bool is_by_position = false;  // MariaDB

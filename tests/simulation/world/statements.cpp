@@ -87,6 +87,18 @@ Reply set_slave_position(const Call& call) {
   return changed();
 }
 
+bool names_outside_channel(const Call& call) {
+  return has(call.text, "'outside'");
+}
+
+// Runs the statement only if it names the channel that the server has.
+template <auto run, unsigned error_for_default = 0>
+Reply on_channel(const Call& call) {
+  const bool has_outside_channel = call.server.channel && call.server.channel->is_outside;
+  if (names_outside_channel(call) == has_outside_channel) return run(call);
+  return changed(has_outside_channel ? error_for_default : call.world.is_mariadb() ? 1617 : 3074);
+}
+
 Reply start_threads(const Call& call) {
   auto& channel = call.server.channel;
   if (has(call.text, "UNTIL")) throw NotSimulated(std::string(call.text));
@@ -128,7 +140,8 @@ Reply reset_replica(const Call& call) {
   if (!channel || has(call.text, " ALL")) {
     channel.reset();
   } else {
-    channel = Channel{.source = channel->source,
+    channel = Channel{.is_outside = channel->is_outside,
+                      .source = channel->source,
                       .source_name = channel->source_name,
                       .last_connected = channel->last_connected,
                       .relay_file = call.world.is_mariadb() ? channel->relay_file : 1};
@@ -141,7 +154,8 @@ Reply change_source(const Call& call) {
   const bool is_mariadb = call.world.is_mariadb();
   const bool is_by_position = has(call.text, "_LOG_FILE");
   if ((is_by_position && !is_mariadb) || !has(call.text, "_HOST = ")) throw NotSimulated(std::string(call.text));
-  auto& channel = server.channel ? *server.channel : server.channel.emplace();
+  auto& channel = server.channel ? *server.channel : server.channel.emplace(Channel{names_outside_channel(call)});
+  if (channel.is_outside != names_outside_channel(call)) throw NotSimulated("a second channel");
   if (channel.receiver || (is_mariadb && channel.is_applying)) return changed(is_mariadb ? 1198 : 3021);
   if (has(call.text, "DEMOTE_TO_SLAVE")) {
     const auto position = parse_gtids(Vendor::mariadb, variable(call, "gtid_current_pos").value());
@@ -203,10 +217,10 @@ constexpr auto changes = std::to_array<Rule>({
     {"SET @", "= @@GLOBAL.", save_variable},
     {"FLUSH TABLES WITH READ LOCK", "", lock_commits},
     {"FLUSH ENGINE LOGS", "", log_empty_transaction},
-    {"START ", "", start_threads},
-    {"STOP ", "", stop_threads},
-    {"RESET REPLICA", "", reset_replica},
-    {"RESET SLAVE", "", reset_replica},
+    {"START ", "", on_channel<start_threads, 1200>},
+    {"STOP ", "", on_channel<stop_threads>},
+    {"RESET REPLICA", "", on_channel<reset_replica>},
+    {"RESET SLAVE", "", on_channel<reset_replica>},
     {"CHANGE ", "", change_source},
     {"KILL ", "", kill_session},
 });

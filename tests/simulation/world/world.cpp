@@ -12,7 +12,8 @@ using namespace std::chrono_literals;
 
 World::World(const WorldOptions& given) : options(given), servers(given.servers) {
   for (Host host = 0; host < servers.size(); ++host) {
-    if (host > 0) servers[host].channel.emplace().source_name = options.uses_full_names ? full_name_of(0) : name_of(0);
+    if (host > 0 && !is_source(host))
+      servers[host].channel.emplace().source_name = options.uses_full_names ? full_name_of(0) : name_of(0);
     boot(host);
     servers[host].process->started = -1h;
     if (host > 0) receive(host);
@@ -51,7 +52,8 @@ void World::crash(Host host) {
   server.process.reset();
   server.file_starts.push_back(server.log.size());
   if (auto& channel = server.channel) {  // relay_log_recovery
-    channel = Channel{.source = channel->source,
+    channel = Channel{.is_outside = channel->is_outside,
+                      .source = channel->source,
                       .source_name = channel->source_name,
                       .is_by_position = channel->is_by_position,
                       .relay_file = is_mariadb() ? 1 : channel->relay_file + 1,
@@ -81,6 +83,7 @@ void World::boot(Host host) {
   const bool is_set_up = now == 0s && host > 0;
   server.process->settings.semi_sync_replica =
       options.has_role_in_option_file || options.has_timeout || is_set_up ? 1 : 0;
+  server.process->settings.read_only = is_source(host) ? 0 : 1;
   if (server.channel) {
     server.channel->io_position = server.slave_position;
     server.channel->is_applying = true;

@@ -26,6 +26,8 @@ struct WorldOptions {
   bool uses_full_names = false;          // for sources, while the nodes know the servers by their short names
   bool has_timeout = false;              // semi-sync waits for World::semi_sync_timeout, as under Durability "lose"
   bool rewinds = false;                  // the leader may rewind old masters, and the binary logs can be streamed
+  bool has_reader = false;               // of the stream replica's binary log
+  bool is_standby = false;               // of the last server, which is no member
 };
 
 struct WorldEvents {
@@ -78,6 +80,7 @@ class World {
   void start_receiver(Host replica);
   void delete_relay_log(Host replica);
   [[nodiscard]] bool is_mariadb() const { return options.vendor == Vendor::mariadb; }
+  [[nodiscard]] bool is_source(Host host) const { return options.is_standby && host + 1 == servers.size(); }
 
   WorldOptions options;
   WorldEvents events;

@@ -7,6 +7,7 @@
 #include "policy/readiness_data.hpp"
 #include "policy/recovery_history.hpp"
 #include "policy/role_rules.hpp"
+#include "policy/stream_replica.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/semi_sync.hpp"
 
@@ -212,6 +213,36 @@ TEST_CASE_METHOD(Declared, "A wait count of two tolerates one unread replica") {
   poll();
   fleet.check("db3").last_check_valid = false;
   CHECK(fail_over() == "db2");
+}
+
+TEST_CASE_METHOD(Declared, "A second copy does not replace an unread stream replica") {
+  fleet["db1"].semi_sync.master_wait_for_replica_count = 2;
+  poll();
+  record.stream.replica = key("db3");
+  fleet.check("db3").last_check_valid = false;
+  CHECK_THAT(fail_over(), Contains("its readers may have got transactions"));
+}
+
+TEST_CASE_METHOD(Declared, "The stream moves only to a listed replica that has what the readers have got") {
+  policy.chooses_stream_replica = true;
+  const auto follow = [this] {
+    const FleetView view{std::make_shared<const Topology>(fleet.build()), std::make_shared<const Annotations>(),
+                         topology_test::now};
+    follow_stream(record, *view.find(key("db1")), view, policy);
+    return record.stream.replica.hostname;
+  };
+  CHECK(follow() == "db2");
+  fleet["db1"].executed_gtid_set = fleet["db2"].executed_gtid_set = up_to(12);
+  fleet["db2"].semi_sync.replica_status = false;
+  CHECK(follow() == "db2");
+  fleet["db3"].executed_gtid_set = up_to(12);
+  SECTION("it is listed") {
+    CHECK(follow() == "db3");
+  }
+  SECTION("it has restarted since") {
+    run_for(fleet["db3"], 5s);
+    CHECK(follow() == "db2");
+  }
 }
 
 TEST_CASE_METHOD(Declared, "A successor gets the semi-sync role that its master had before a restart") {

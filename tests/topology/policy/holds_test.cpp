@@ -63,12 +63,12 @@ TEST_CASE_METHOD(HeldCluster, "Each decision of an operator holds exactly its ac
     view.are_recoveries_disabled = true;
     CHECK(held_until({"enable-global-recoveries"}) == std::vector{fence, recovery, receiver_test, quarantine,
                                                                   completion, release, replica_move, rejoin, repair,
-                                                                  rebuild});
+                                                                  rebuild, reader_move});
   }
   SECTION("a pause") {
     said->pauses[id()] = {"dba", "migration", ends_at};
-    CHECK(held_until({"resume"}) ==
-          std::vector{recovery, receiver_test, completion, release, replica_move, rejoin, repair, rebuild});
+    CHECK(held_until({"resume"}) == std::vector{recovery, receiver_test, completion, release, replica_move, rejoin,
+                                                repair, rebuild, reader_move});
   }
   SECTION("a downtime, until it expires") {
     downtime("db2");
@@ -85,7 +85,7 @@ TEST_CASE_METHOD(HeldCluster, "Each decision of an operator holds exactly its ac
     maintain("db2");
     CHECK(held_until({"end-maintenance", key("db2")}) == std::vector{recovery, receiver_test, reconnection, quarantine,
                                                                      completion, release, replica_move, rejoin, repair,
-                                                                     rebuild});
+                                                                     rebuild, reader_move});
   }
   SECTION("maintenance of the master") {
     maintain("db1");

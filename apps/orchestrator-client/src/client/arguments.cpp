@@ -15,6 +15,8 @@ constexpr std::array argument_table{
     Argument{"{/alias", "alias", "[CLUSTER]", "shop", &Options::alias},
     Argument{"{destination}", "destination", "DESTINATION", "db3:3306", &Options::destination},
     Argument{"{/destination}", "destination", "[DESTINATION]", "db3:3306", &Options::destination},
+    Argument{"{source}", "source", "SOURCE", "legacy:3306", &Options::source},
+    Argument{"{&standby}", "standby", ""},
     Argument{"{pool}", "pool", "POOL", "readers", &Options::pool},
     Argument{"{/pool}", "pool", "[POOL]", "readers", &Options::pool},
     Argument{"{?cluster,pool}", "pool", "[POOL]", "readers", &Options::pool},

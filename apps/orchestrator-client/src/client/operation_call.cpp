@@ -17,7 +17,9 @@ Wanted with_options(Wanted wanted, const Options& options, const std::optional<P
   wanted.force = options.force;
   wanted.accept_data_loss = options.accept_data_loss;
   for (const auto name : words_of(options.allow, ", ")) wanted.allow.emplace_back(name);
-  if (!options.channel.empty()) wanted.channel = options.channel;
+  if constexpr (requires { wanted.channel; }) {
+    if (!options.channel.empty()) wanted.channel = options.channel;
+  }
   if (progress) wanted.tag = progress->tag();
   return wanted;
 }
@@ -40,6 +42,14 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
     wanted.expected_master = options.expected_master;
     wanted.dry_run = options.dry_run;
     return blocking(in.api->switchover(in.cluster(), wanted));
+  }
+  if (row.is_for_cluster()) {
+    auto wanted = with_options(SourceOptions(), options, progress);
+    wanted.standby = options.standby || row.variant == operations::Variant::on;
+    wanted.dry_run = options.dry_run;
+    return blocking(row.kind == operations::Kind::set_source ? in.api->set_source(in.cluster(), options.source, wanted)
+                    : row.kind == operations::Kind::promote  ? in.api->promote(in.cluster(), wanted)
+                                                             : in.api->remove_source(in.cluster(), wanted));
   }
   auto request =
       with_options(operations::Request(row.name, in.server(options.instance), destination), options, progress);

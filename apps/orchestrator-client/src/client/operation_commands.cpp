@@ -28,6 +28,8 @@ std::string value_and_query(const operations::OperationRow& row) {
       return is_required ? "/{binlog}?report=true" : "?report=true{&binlog}";
     case Value::method:
       return "?report=true{&method}";
+    case Value::source:
+      return row.variant == operations::Variant::on ? "/{source}?report=true" : "/{source}?report=true{&standby}";
     case Value::statement:
       return is_required ? "?report=true{&text}" : "?report=true{&query}";
   }
@@ -36,10 +38,11 @@ std::string value_and_query(const operations::OperationRow& row) {
 
 std::string operation_endpoint(const operations::OperationRow& row) {
   std::string endpoint(row.name);
-  endpoint += row.kind == operations::Kind::takeover ? "/{cluster}" : "/{instance}";
+  endpoint += row.is_for_cluster() ? "/{cluster}" : "/{instance}";
   if (row.destination == operations::Given::required) endpoint += "/{destination}";
   if (row.destination == operations::Given::optional) endpoint += "{/destination}";
-  endpoint += value_and_query(row) + "{&channel}";
+  endpoint +=
+      value_and_query(row) + (row.is_for_cluster() && row.kind != operations::Kind::takeover ? "" : "{&channel}");
   if (row.scope == operations::Scope::replicas) endpoint += "{&pattern}";
   if (row.kind == operations::Kind::takeover) endpoint += "{&expected-master}";
   if (row.changes_servers()) endpoint += "{&recovery}";
@@ -51,7 +54,7 @@ std::string_view topic_of(const operations::OperationRow& row) {
   const auto is_among = [&](std::initializer_list<operations::Kind> kinds) {
     return std::ranges::count(kinds, row.kind) > 0;
   };
-  if (is_among({rejoin, rebuild, repair, rehearse_rescue})) return "recovery";
+  if (is_among({rejoin, rebuild, repair, rehearse_rescue, set_source, remove_source, promote})) return "recovery";
   if (is_among({takeover, move, move_replicas, regroup, best_replica, take_siblings, take_master, make_local_master,
                 make_co_master, move_up, move_up_replicas, repoint, repoint_replicas, can_replicate}))
     return "moves";

@@ -60,6 +60,8 @@ Result<OptionCheck> check_options(const Command& command, const Options& options
       OptionUse{"--name", !options.name.empty(), command.has("{name}")},
       OptionUse{"--role", !options.role.empty(), command.has("{role}")},
       OptionUse{"--durability", !options.durability.empty(), command.has("{&protection}"), true},
+      OptionUse{"--source", !options.source.empty(), command.has("{source}"), true},
+      OptionUse{"--standby", options.standby, command.has("{&standby}"), true},
       OptionUse{"--method", !options.method.empty(), command.has("{&method}"), true},
       OptionUse{"--rebuild", !options.rebuild.empty(), command.has("{&protection}"), true},
       OptionUse{"--write-alone-after", !options.write_alone_after.empty(), command.has("{&protection}"), true},

@@ -156,6 +156,8 @@ constexpr std::array rows{
   Row{{'\0', "durability", "CHOICE", "", "wait or lose", "wait lose"}, as_name<&Options::durability>},
   Row{{'\0', "rebuild", "CHOICE", "", "auto, rewind (automatic, but never a copy) or manual", "auto rewind manual"}, as_name<&Options::rebuild>},
   Row{{'\0', "method", "METHOD", "", "rewind or copy; default: rewind if possible", "rewind copy"}, as_name<&Options::method>},
+  Row{{'\0', "source", "SERVER", "", "The server outside the cluster from which its master replicates"}, as_name<&Options::source>},
+  Row{{'\0', "standby", "", "", "Keep the cluster read-only until promote"}, as_switch<&Options::standby>},
   Row{{'\0', "write-alone-after", "SECONDS", "", "When a master without replicas stops waiting; 0 is never"}, as_name<&Options::write_alone_after>},
   Row{{'\0', "clusters", "REGEX", "", "Limit the token to these clusters"}, checked<keep_clusters>},
   Row{{'\0', "uid", "UID", "", "A recovery, as audit-recovery prints it"}, as_name<&Options::uid>},

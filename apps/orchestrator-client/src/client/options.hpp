@@ -47,6 +47,8 @@ struct Options {
   std::string durability = {};
   std::string rebuild = {};
   std::string method = {};
+  std::string source = {};
+  bool standby = false;
   std::string write_alone_after = {};
   std::string clusters = {};
   std::string uid = {};  // of a recovery

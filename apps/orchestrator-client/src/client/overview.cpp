@@ -52,8 +52,12 @@ StatusRow row_of(const ClusterHealth& health) {
 }
 
 StatusRow row_of(const topology::supervisor::MemberStatus& server) {
-  return {shown_key(server.key, ""), std::string(to_string(server.role)),      shown_key(server.source, "-"),
-          shown_lag(server.lag),     std::string(to_string(server.semi_sync)), std::string(to_string(server.state))};
+  return {shown_key(server.key, ""),
+          std::string(to_string(server.role)) + (server.is_stream ? ", stream" : ""),
+          shown_key(server.source, "-"),
+          shown_lag(server.lag),
+          std::string(to_string(server.semi_sync)),
+          std::string(to_string(server.state))};
 }
 
 std::string aligned(const std::vector<StatusRow>& rows) {

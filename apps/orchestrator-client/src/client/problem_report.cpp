@@ -17,7 +17,8 @@ std::string sentence_of(const ClusterHealth::Problem& problem) {
 }
 
 std::string work_text(const ClusterHealth::Work& work) {
-  return work.description + (work.hold ? "; to end the hold, run: " + client_command(work.hold->release) : "");
+  const bool has_release = work.hold && !work.hold->release.operation.empty();
+  return work.description + (has_release ? "; to end the hold, run: " + client_command(work.hold->release) : "");
 }
 
 std::string work_line(const ClusterHealth::Problem& problem) {

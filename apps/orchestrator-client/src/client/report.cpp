@@ -113,6 +113,7 @@ std::string report_lines(const Command& command, const Options& options, const R
   const auto& row = *command.operation;
   // Scripts read the master from the dry run of a rejoin, too.
   if (options.dry_run && row.changes_servers() && row.name != "rejoin") return dry_run_lines(report);
+  if (row.is_for_cluster() && row.kind != Kind::takeover) return escaped(report.message) + "\n";
   auto lines = legacy_lines(row, options, report);
   if (command.name == "switchover" || (options.is_terminal && row.kind == Kind::takeover)) {
     return key_or_zero(report.successor) + " is now the master\n";

@@ -56,6 +56,7 @@ Result<std::string> expand_parameter(std::string_view placeholder, const Options
   if (placeholder == "{&pattern}") return parameter_if_given("pattern", options.pattern);
   if (placeholder == "{&clusters}") return parameter_if_given("clusters", options.clusters);
   if (placeholder == "{&binlog}") return parameter_if_given("value", options.binlog);
+  if (placeholder == "{&standby}") return std::string();  // it selects another operation
   if (placeholder == "{&method}") return parameter_if_given("value", options.method);
   if (placeholder == "{&query}") return parameter_if_given("value", options.query);
   if (placeholder == "{&protection}") {
@@ -116,6 +117,7 @@ constexpr std::array plain_placeholders{
     Plain{"{tag}", &Options::tag, "tag must be provided (-t TAG)"},
     Plain{"{pool}", &Options::pool, "pool must be provided (-l POOL)"},
     Plain{"{hostname}", &Options::hostname, "hostname must be provided (-H HOST)"},
+    Plain{"{source}", &Options::source, "source must be provided (HOST[:PORT])"},
     Plain{"{key}", &Options::key, "key must be provided (--key KEY)"},
     Plain{"{store}", &Options::store, "store must be provided (--store STORE)"},
     Plain{"{seconds}", &Options::seconds, "seconds must be provided (-S SECONDS)"},

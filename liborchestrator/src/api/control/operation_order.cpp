@@ -46,6 +46,25 @@ Result<InstanceKey> master_to_replace(const Call& call, const http::RequestConte
   return master;
 }
 
+// While the topology shows the source as part of the cluster, the caller names the server below it that is to be the
+// master. The operation reports a value that is no address.
+void read_source(const Call& call, const http::RequestContext& context, operations::Request& request) {
+  const auto source = topology::parse_instance_key(request.value, call.settings->default_port);
+  if (!source) {
+    return;
+  }
+  request.value = source->to_string();
+  const auto& path = context.parameters;
+  const auto hint = topology::parse_instance_key(
+      path.has("host") ? path["host"] + ":" + path["port"] : path["clusterHint"], call.settings->default_port);
+  const auto& fleet = *call.topology;
+  const auto named = hint ? fleet.find(known_key(*hint, call.services.fleet, fleet)) : std::nullopt;
+  if (named && fleet.node(*named).master &&
+      fleet.node(*named).master == fleet.find(known_key(*source, call.services.fleet, fleet))) {
+    request.instance = fleet.node(*named).key();
+  }
+}
+
 Result<void> read_options(const http::RequestContext& context, OperationOrder& order) {
   const auto& query = context.request.query;
   constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
@@ -143,8 +162,8 @@ Result<InstanceKey> known_instance(const Call& call, const http::RequestContext&
 Result<OperationOrder> read_order(const Call& call, const operations::OperationRow& row,
                                   const http::RequestContext& context) {
   const auto& path = context.parameters;
-  const auto instance = row.kind == operations::Kind::takeover ? master_to_replace(call, context)
-                                                               : known_instance(call, context, "host", "port");
+  const auto instance =
+      row.is_for_cluster() ? master_to_replace(call, context) : known_instance(call, context, "host", "port");
   if (!instance) {
     return instance.error();
   }
@@ -170,6 +189,9 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
   if (const auto& value = query_value(context, "value"); !value.empty() && value != order.request.value) {
     return bad_order("two different values were given; nothing was done");
   }
+  if (row.value_kind == operations::Value::source) {
+    read_source(call, context, order.request);
+  }
   if (const auto read = read_options(context, order); !read) {
     return read.error();
   }
@@ -179,6 +201,21 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
 boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& services, OperationOrder order,
                                                         std::string user) {
   const Call before(services, std::move(user));
+  if (order.row->kind == operations::Kind::set_source && services.compare_nodes) {
+    co_await services.compare_nodes();
+    const auto members = services.group().members;
+    if (const auto old = std::ranges::find(members, true, &MemberStatus::ignores_sources); old != members.end()) {
+      OperationAnswer refused{
+          {},
+          false,
+          old->address + " runs an earlier release, which would ignore this as the leader; upgrade it first"};
+      refused.result.report.message = refused.message;
+      refused.result.report.error = topology::make_error(topology::Errc::unsafe, refused.message);
+      refused.result.report.error.refusal = info(topology::Refusal::precondition).name;
+      refused.result.report.refusal_kind = operations::RefusalKind::unsafe;
+      co_return refused;
+    }
+  }
   auto result = co_await services.operations.run(order.request, order.mode);
   if (!result) {
     co_return result.error();

@@ -133,7 +133,7 @@ Response running_operations(const Call& call, const RequestContext& context) {
 std::vector<std::string> paths_of(const OperationRow& row) {
   using operations::Value;
   std::vector<std::string> subjects{"/:host/:port"};
-  if (row.kind == operations::Kind::takeover) {
+  if (row.is_for_cluster()) {
     subjects.emplace_back("/:clusterHint");
   }
   const auto* const value = row.value != Given::required || row.value_kind == Value::statement ? ""

@@ -191,6 +191,16 @@ boost::asio::awaitable<http::Response> run_switchover(const api::ApiServices& se
   return run_operation(services, std::move(context));
 }
 
+boost::asio::awaitable<http::Response> run_cluster_operation(const api::ApiServices& services,
+                                                             http::RequestContext context) {
+  const auto* const row = topology::operations::find_operation(context.parameters["operation"]);
+  if (row == nullptr || !row->is_for_cluster()) {
+    co_return http::problem(404, "There is no operation " + context.parameters["operation"] + " for a cluster");
+  }
+  auto response = co_await run_operation(services, std::move(context));
+  co_return response;
+}
+
 }  // namespace
 
 void add_operation_actions(api::RouteTable& routes) {
@@ -200,6 +210,8 @@ void add_operation_actions(api::RouteTable& routes) {
     routes.add_async("switchover/:clusterHint" + destination, http::Access::authorized, http::Effect::writes,
                      run_switchover);
   }
+  routes.add_async("cluster-operations/:operation/:clusterHint", http::Access::authorized, http::Effect::writes,
+                   run_cluster_operation);
   routes.read("operations", [](const api::Call& call, const http::RequestContext&) {
     return api::json_response(api::running_json(call.services.operations.running()));
   });

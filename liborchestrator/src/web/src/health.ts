@@ -32,6 +32,9 @@ const titles: Partial<Record<string, string>> = {
   'global-switch': 'Automatic recovery disabled',
   'read-only-master': 'Read-only master',
   'recent-recovery': 'Automatic failover blocked',
+  'source-channel': 'Outside source not followed',
+  'source-broken': 'Replication from outside is broken',
+  stream: 'Readers of the binary log',
   filter: 'No automatic failover',
   takeover: 'Cannot switch over',
 };

@@ -227,11 +227,22 @@ struct ReplayEvents {
   bool commits = false;
 };
 
-using Change = std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay,
-                            SkipTransaction, SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica,
-                            EndSession, EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler,
-                            FlushLogs, PurgeLogs, InjectEmpty, ResetGtids, WriteMarker, CloneFrom,
-                            RequestAcknowledgement, SetVariable, InstallPlugin, ProvideAccount, ReplayEvents>;
+// A change of one of ServerState::outside_channels. It has no inverse.
+struct ChangeOutsideChannel {
+  std::variant<SourceChange, StartThreads, StopThreads, ForgetSource> change;
+};
+
+// Ends the sessions that read the binary log from these hosts; see Instance::dump_hosts.
+struct EndLogReaders {
+  std::vector<std::string> hosts;
+};
+
+using Change =
+    std::variant<StartThreads, StopThreads, ApplyUntil, SourceChange, ForgetSource, SetDelay, SkipTransaction,
+                 SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica, EndSession,
+                 EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler, FlushLogs, PurgeLogs,
+                 InjectEmpty, ResetGtids, WriteMarker, CloneFrom, RequestAcknowledgement, SetVariable, InstallPlugin,
+                 ProvideAccount, ReplayEvents, ChangeOutsideChannel, EndLogReaders>;
 using Changes = std::vector<Change>;
 
 // The functions below are pure.

@@ -82,6 +82,10 @@ struct ConnectOptions {
   std::string refusal_note{};  // added to the error of a refused login, such as where the password is from
   // For ServerControl only. Used in place of a login, for a server that accepts no new one. May be empty.
   HeldSession held_session{};
+  // For ServerControl only. Selects ServerState::outside_channels by their source. May be empty.
+  std::function<bool(const InstanceKey& source)> is_outside{};
+  // For ServerControl only. Every change fails with Errc::unsafe. A model takes it, whatever the account's privileges.
+  bool refuses_changes = false;
 
   void use_only(Credentials account) {
     credentials = std::move(account);

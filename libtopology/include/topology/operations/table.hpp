@@ -51,7 +51,10 @@ enum class Kind {
   correlate,
   repair,
   rebuild,
-  rehearse_rescue
+  rehearse_rescue,
+  set_source,
+  remove_source,
+  promote
 };
 
 // What distinguishes the rows of one kind: a switch, or the method of a move.
@@ -60,7 +63,7 @@ enum class Variant { plain, on, gtid, position, pseudo_gtid };
 enum class Given { none, optional, required };
 
 // What Request::value is.
-enum class Value { none, seconds, log, process, statement, coordinates, method };
+enum class Value { none, seconds, log, process, statement, coordinates, method, source };
 
 // What is locked against other operations, beside the destination.
 enum class Scope {
@@ -100,6 +103,10 @@ struct OperationRow {
   std::string_view done;  // the message of a success, with {} for instance and destination; "": the operation's own
   std::string_view help;
 
+  // The caller names a cluster, and the request's instance is its master.
+  [[nodiscard]] constexpr bool is_for_cluster() const noexcept {
+    return kind == Kind::takeover || kind == Kind::set_source || kind == Kind::remove_source || kind == Kind::promote;
+  }
   // The others only read.
   [[nodiscard]] constexpr bool changes_servers() const noexcept {
     return scope != Scope::none || kind == Kind::kill_query || kind == Kind::rehearse_rescue;
@@ -236,6 +243,14 @@ inline constexpr std::array table{
                  "Like correlate-binlog-pos, for relay log coordinates"},
     OperationRow{"rehearse-rescue", "", Kind::rehearse_rescue, Variant::plain, Given::none, Given::none, Value::none, Scope::none, Answer::lines, "A rescue from {} works",
                  "Run RescueProcesses for a living server and check the donor; no server is changed"},
+    OperationRow{"set-source", "", Kind::set_source, Variant::plain, Given::none, Given::required, Value::source, Scope::cluster, Answer::instance, "",
+                 "Let a cluster's master, and each successor, replicate from a server outside the cluster"},
+    OperationRow{"set-standby-source", "", Kind::set_source, Variant::on, Given::none, Given::required, Value::source, Scope::cluster, Answer::instance, "",
+                 "set-source --standby: the cluster also takes no writes until promote"},
+    OperationRow{"remove-source", "", Kind::remove_source, Variant::plain, Given::none, Given::none, Value::none, Scope::cluster, Answer::instance, "",
+                 "End a cluster's replication from its outside source"},
+    OperationRow{"promote", "", Kind::promote, Variant::plain, Given::none, Given::none, Value::none, Scope::cluster, Answer::instance, "",
+                 "Make a standby cluster writable, once it has all that its read-only source has"},
 };
 // clang-format on
 

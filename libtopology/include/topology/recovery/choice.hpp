@@ -45,7 +45,10 @@ struct LostMaster {
   std::vector<InstanceKey> restarted_holders = {};
   // The cluster's semi-sync wait count, if the master has not been seen to take writes since its restart or promotion.
   std::uint32_t recorded_wait_count = 0;
-  bool refuses_connections = false;  // Judgement::is_refused, when its recovery began
+  bool refuses_connections = false;        // Judgement::is_refused, when its recovery began
+  std::vector<std::string> log_readers{};  // LogReaders::hosts
+  // Durability::wait: the replica whose readers are promised that the successor has all that they have got.
+  InstanceKey stream_replica{};
 };
 
 // One server that might take its place, as it is after its receiver was stopped.
@@ -85,6 +88,8 @@ struct Contender {
   bool is_slow = false;
   // It has not been examined since these GTIDs were destroyed. If it has one, it is neither a successor nor a source.
   std::vector<DestroyedGtids> may_hold = {};
+  // A rebuild has deleted its binary logs within StreamKeepHours, so a reader that has paused could not continue there.
+  bool has_new_logs = false;
 
   // By an operator or a hook, after the failure. Any other successor would be a second writer.
   [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }

@@ -22,6 +22,7 @@ namespace topology::recovery {
 enum class Promotion {
   writable,  // the successor forgets its source and takes writes
   chosen,    // it is only made everybody's source: an operator opens it (ApplyMySQLPromotionAfterMasterFailover false)
+  standby,   // it forgets its source, and stays read-only
 };
 
 // What becomes of a replica that could not follow the successor.

@@ -48,6 +48,7 @@ struct MemberStatus {
   std::string problem{};          // follows the server's name; "" if the state is intended
   std::string remedy{};           // a complete command in it has passed its dry run
   std::vector<Action> actions{};  // that the remedy names
+  bool is_stream = false;         // it is published for the readers of the binary log
 
   void set_remedy(Remedy value) {
     remedy = std::move(value.text);

@@ -66,6 +66,12 @@ struct SupervisorPolicy {
   int max_automatic_acknowledgements = 0;
   // Like `rebuilds`, but permits no copy (AutoRebuild is "rewind").
   std::function<bool(const Cluster&)> rewinds = [](const Cluster&) { return false; };
+  // No server is changed and no hook runs. Each failure is reported with the successor that would have been chosen.
+  bool observes_only = false;
+  // Each cluster gets a stream replica for the readers of its binary log; see Supervisor::stream_replicas().
+  bool chooses_stream_replica = false;
+  // For so long after its rebuild, a server is the last of otherwise equal successors (StreamKeepHours).
+  std::chrono::hours keeps_logs_for{24};
 };
 
 }  // namespace topology::supervisor

@@ -46,6 +46,9 @@ struct SupervisorEvents {
   // An automatic repair has changed the server, or has failed to. For the audit.
   std::function<void(const ClusterInfo&, const InstanceKey&, const std::string& message)> on_repair =
       [](const auto&, const auto&, const auto&) {};
+  // Under SupervisorPolicy::observes_only: what a recovery of this failure has done on a model. For the audit.
+  std::function<void(const Finding&, const recovery::RecoveryReport&, const std::string& message)> on_prediction =
+      [](const auto&, const auto&, const auto&) {};
 };
 
 // Only the store is required.

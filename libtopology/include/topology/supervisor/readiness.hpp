@@ -59,11 +59,11 @@ struct ServerSetting {
 
 // An operator's decision that postpones automatic work.
 struct Hold {
-  enum class Kind { global_switch, pause, downtime, maintenance, drain };
-  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, pause, downtime, maintenance, drain)
+  enum class Kind { global_switch, pause, downtime, maintenance, drain, observe_only };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, pause, downtime, maintenance, drain, observe_only)
   Kind kind = Kind::pause;
   std::string reason{};  // "db2:3306 is downtimed by dba: restore"
-  Action release{};      // the command that ends it
+  Action release{};      // the command that ends it; none for observe_only
 
   friend bool operator==(const Hold&, const Hold&) = default;
 };
@@ -141,6 +141,11 @@ struct ReadinessPoint {
     quorum,               // too few of the program's nodes can write, so no recovery could be recorded
     rewind,               // a setting of the server rules out the rewind that is allowed
     destroyed_gtids,      // the successor would reuse GTIDs that another member may hold
+    source_channel,       // the channel from an outside source is missing, stopped, or on another member
+    source_broken,        // it cannot continue, or the master of a standby is writable
+    standby,              // the master is read-only, and replicates from outside the cluster
+    observe_only,         // see SupervisorPolicy::observes_only
+    stream,               // the readers of the binary log are not on a replica of the write term
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

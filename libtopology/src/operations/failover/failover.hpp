@@ -94,4 +94,10 @@ struct PromotionResult {
 // Puts the new master into service and moves the replicas below it. False if this node may no longer act.
 [[nodiscard]] boost::asio::awaitable<bool> hand_over(Failover& failover, NewMaster& master);
 
+// A master sends a transaction to its readers before any replica has acknowledged it.
+[[nodiscard]] inline std::string describe_readers(const LostMaster& lost) {
+  return format("a reader of its binary log at {} may have received transactions that the successor lacks",
+                join(lost.log_readers, " or "));
+}
+
 }  // namespace topology::recovery

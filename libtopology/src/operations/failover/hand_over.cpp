@@ -123,14 +123,14 @@ HandOver::Task HandOver::settle_successor() {
 
 HandOver::Task HandOver::forget_source() {
   const auto begun = steady_clock::now();
-  const bool takes_writes = failover_.options.promotion == Promotion::writable;
-  if (!takes_writes && !failover_.options.detach_successor) {
+  const bool forgets = failover_.options.promotion != Promotion::chosen;
+  if (!forgets && !failover_.options.detach_successor) {
     co_return;
   }
   const auto running =
       context_.show_running(Step::forget_source, successor_.key(), "disconnecting it from the old master");
   auto forgotten = Result<void>();
-  if (takes_writes) {
+  if (forgets) {
     forgotten = co_await forget_old_master(master_);
   } else {
     forgotten = co_await successor_.role.detach();
@@ -138,7 +138,7 @@ HandOver::Task HandOver::forget_source() {
   const auto lost = failover_.lost.key.to_string();
   if (forgotten) {
     context_.done(Step::forget_source, begun, successor_.key(),
-                  (takes_writes ? "has forgotten " : "is detached from ") + lost);
+                  (forgets ? "has forgotten " : "is detached from ") + lost);
   } else if (successor_.threads.applier_lingers()) {
     context_.failed(
         Step::forget_source, begun, successor_.key(),

@@ -75,6 +75,9 @@ Certificate certify_replacement(Replacement replacement, const LostMaster& lost,
   evidence.successor_set = master.transactions;
   evidence.ended = old_master.end();
   auto certificate = certify(evidence);
+  if (!lost.log_readers.empty()) {
+    certificate.reason += "; " + describe_readers(lost);
+  }
   certificate.rescued = master.rescued;
   return certificate;
 }

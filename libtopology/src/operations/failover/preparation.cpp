@@ -21,6 +21,10 @@ constexpr std::string_view allow_fact = "request.allow.";
 JournalEntry evidence_of(const MasterFailure& failure) {
   JournalEntry entry{.step = Step::save_evidence, .instance = failure.lost.key, .message = failure.evidence};
   auto& facts = entry.facts;
+  if (!failure.lost.log_readers.empty()) {
+    facts.emplace_back("log_readers", join(failure.lost.log_readers, ", "));
+    entry.message += "; " + describe_readers(failure.lost);
+  }
   facts.emplace_back("last_seen", failure.lost.last_seen.to_string());
   if (const auto& master = failure.lost.instance) {
     const auto& semi_sync = master->semi_sync;

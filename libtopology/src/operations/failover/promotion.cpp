@@ -61,7 +61,7 @@ asio::awaitable<Result<void>> store_term(Failover& failover, const NewMaster& ma
 asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& master) {
   auto& successor = *master.replica;
   auto& server = successor.server();
-  const bool stays_read_only = failover.options.promotion == Promotion::chosen;
+  const bool stays_read_only = failover.options.promotion != Promotion::writable;
   // MariaDB does not show the position while commits wait for a semi-sync replica, and the stop must not wait for that.
   server.reads_back_position = !server.state.semi_sync.master_status;
   auto done = co_await successor.threads.stop();

@@ -5,6 +5,7 @@
 #include "engine/guards.hpp"
 #include "engine/restart_checks.hpp"
 #include "engine/server_queries.hpp"
+#include "engine/write_terms.hpp"
 #include "mysql/log_reader.hpp"
 #include "operations/checks.hpp"
 #include "operations/rebuild/rewind_tables.hpp"
@@ -152,7 +153,8 @@ boost::asio::awaitable<Result<RewindPlan>> plan_undo(const Operation& operation,
                                                      binlog::TailReader::Content content) {
   constexpr std::size_t other_statements_bytes = 1024;  // also the least max_allowed_packet
   RewindPlan plan;
-  plan.shared = {shared_transactions(server.state, master.state), master.state.binlog_state};
+  plan.shared = {shared_transactions(server.state, master.state), master.state.binlog_state,
+                 outside_source_of(operation, master).has_value()};
   plan.packet_room = std::max(settings.max_packet, other_statements_bytes) - other_statements_bytes;
   const auto file = co_await find_tail_log(server, plan.shared.transactions, settings);
   if (!file) {
@@ -167,8 +169,8 @@ boost::asio::awaitable<Result<RewindPlan>> plan_undo(const Operation& operation,
   plan.tail = std::move(*tail);
   plan.progress.logged = logged_gtids(server.state);
   plan.progress.transactions = plan.tail.transactions;
-  plan.progress.target =
-      server.state.version.is_mariadb() ? TransactionSet(plan.tail.state_before) : plan.shared.transactions;
+  plan.progress.target = server.state.version.is_mariadb() ? TransactionSet(plan.tail.state_before)
+                                                           : plan.shared.transactions.subtracted(plan.tail.gtids);
   plan.progress.slave_position = *position;
   const auto checked = check_tail(plan, settings);
   co_return checked ? Result<RewindPlan>(std::move(plan)) : checked.error();

@@ -41,6 +41,10 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
   if (reverse != nullptr && is_started(reverse->io_thread)) {
     return refused(new_name + " replicates from " + old_name + ", which is its master");
   }
+  if (!old_master.outside_channels.empty()) {
+    return refused(old_name + " still has a channel from " + old_master.outside_channels.front().source.to_string() +
+                   "; use repair");
+  }
   const bool is_mariadb = old_master.version.is_mariadb();
   if (is_mariadb != new_master.version.is_mariadb()) {
     return refused(old_name + " and " + new_name + " are of different vendors");

@@ -193,6 +193,9 @@ void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, cons
   if (repair.activity == Activity::replica_move && report.extra_transactions > 0) {
     diverged_.insert(server);
   }
+  if (is_done && repair.activity == Activity::reader_move) {
+    context_.keeper->records()[cluster.id].stream.former = {};
+  }
   if (is_done) {
     diverged_.erase(server);
     updates_.record_success(repair.request(), cluster.id, repair.point.kind == ReadinessPoint::Kind::events);
@@ -212,6 +215,12 @@ void Controller::conclude(const ClusterInfo& cluster, const Repair& repair, cons
 
 asio::awaitable<OperationResult> Controller::run(operations::Request request) {
   const net::Tasks::Guest guest(context_.tasks);
+  if (const auto* const row = operations::find_operation(request.operation);
+      context_.policy.observes_only && row != nullptr && row->changes_servers()) {
+    OperationResult refused;
+    refused.report = operations::refused_report(operations::refusal("{}", observe_only_reason));
+    co_return refused;
+  }
   updates_.record_members(request.instance);
   request = completed(std::move(request));
   auto result = co_await operations_->run(request);

@@ -100,7 +100,7 @@ void Controller::update_stalls(const FleetView& view) {
     return *limit;
   };
   for (const auto& [server, note] : *view.notes) {
-    if (note.connection_limit) {
+    if (note.connection_limit && !context_.policy.observes_only) {
       limit_of(server).restore_if_due();
     }
   }

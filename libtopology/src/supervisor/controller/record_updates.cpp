@@ -6,9 +6,11 @@
 #include "policy/interrupted_replicas.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
+#include "policy/outside_sources.hpp"
 #include "policy/overdue_probe.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovery_order.hpp"
+#include "policy/stream_replica.hpp"
 #include "supervisor/fence/fence_list.hpp"
 
 namespace topology::supervisor {
@@ -48,8 +50,10 @@ bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
 
 RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetView& view) {
   follow_notes(keeper_.notes(), cluster, view);
+  update_boundary(cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
-  if (master == nullptr || context_.activities.role_of(master->key()) == MasterRole::promoted) {
+  if (master == nullptr || context_.activities.role_of(master->key()) == MasterRole::promoted ||
+      view.record_of(cluster.id).is_standby()) {
     co_return;
   }
   probe_last_replicas(*master, view, context_.discovery);
@@ -63,6 +67,32 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
   }
   if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
     reviews_->consider(cluster.id, *view.topology, *master);
+  }
+}
+
+// A standby has no writable master, so update_master() does not see it.
+void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& view) {
+  const auto found = records_.find(cluster.id);
+  const auto* const master = view.current_probe(view.topology->node(cluster.root).key());
+  if (found == records_.end() || master == nullptr || master->instance()->is_replica()) {
+    return;
+  }
+  auto& record = found->second;
+  const bool is_concerned =
+      record.source || !record.undeclared_sources.empty() || !master->instance()->outside_channels.empty();
+  if (!is_concerned || context_.activities.must_wait(Work::record_update, cluster.id) ||
+      context_.fence_list->role_of(master->key()) != MasterRole::none) {
+    return;
+  }
+  if (record.is_standby() && (master->key() == record.last_writer() || !master->replicas.empty())) {
+    record.master = master->key();
+    record.successor.reset();
+    follow_members(record.members, cluster, *view.topology);
+    keeper_.index_members(cluster.id);
+    follow_stream(record, *master, view, context_.policy);
+  }
+  if (record.last_writer() == master->key()) {
+    follow_outside_sources(record, *master, view, context_.policy);
   }
 }
 
@@ -108,10 +138,15 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    record =
-        is_promoted || (record.has_term() && record.successor == master.key())
-            ? inherited(std::move(record), master.key())
-            : ClusterRecord{.members = record.members, .notes = record.notes, .term_number = record.term_number + 1};
+    record = is_promoted || (record.has_term() && record.successor == master.key())
+                 ? inherited(std::move(record), master.key())
+                 : ClusterRecord{.members = record.members,
+                                 .notes = record.notes,
+                                 .term_number = record.term_number + 1,
+                                 .source = record.source,
+                                 .undeclared_sources = record.undeclared_sources,
+                                 .log_starts = record.log_starts,
+                                 .stream = record.stream};
     record.events = std::move(moved);
   }
   if (record.master != master.key() || record.started == std::chrono::sys_seconds()) {
@@ -126,6 +161,7 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
   const auto is_changing = [&](const InstanceKey& replica) { return view.changed_at(replica) == SystemTime::max(); };
   records_[cluster.id] =
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
+  follow_stream(records_[cluster.id], master, view, context_.policy);
   keeper_.index_members(cluster.id);
 }
 
@@ -133,7 +169,7 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
 void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
   const auto& record = view.record_of(cluster);
   const auto& topology = *view.topology;
-  const auto index = record.has_term() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto index = record.has_term() || record.is_standby() ? topology.find(record.last_writer()) : std::nullopt;
   const auto* const writer = index ? &topology.node(*index) : nullptr;
   if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
     context_.discovery.discover_later(writer->key());  // the detector does not tell of its return

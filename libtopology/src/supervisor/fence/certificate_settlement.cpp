@@ -38,6 +38,28 @@ bool is_same_process(const FencedMaster& master, SystemTime last_ping, std::opti
          (is_older_than_ping || (master.was_writable && !master.had_left_semi_sync));
 }
 
+TransactionSet part_by_origin(const TransactionSet& set, const ServerState& server, bool is_own) {
+  if (const auto* const gtids = set.mysql()) {
+    const auto others = gtids->without_uuids(std::span(&server.server_uuid, 1));
+    return TransactionSet(is_own ? gtids->subtracted(others) : others);
+  }
+  MariadbGtidPosition part;
+  for (const auto& gtid : recovery::gtids_of(recovery::mariadb_position(set))) {
+    if ((gtid.server_id == server.server_id) == is_own) {
+      part.add(gtid);
+    }
+  }
+  return TransactionSet(std::move(part));
+}
+
+// An old master goes on applying the transactions of an outside source. Its successor fetches them too.
+TransactionSet without_fetched(const TransactionSet& set, const FencedMaster& master,
+                               const TransactionSet& of_successor) {
+  return master.has_outside_source && !set.empty()
+             ? part_by_origin(set, master.state, true).united(part_by_origin(of_successor, master.state, false))
+             : set;
+}
+
 void refute(recovery::Certificate& certificate, const std::string& finding) {
   if (certificate.verdict == recovery::CertificateVerdict::lossless) {
     certificate.verdict = recovery::CertificateVerdict::bounded;
@@ -100,7 +122,8 @@ void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions lo
   counts_refusals_ = false;
   master.refusals = std::exchange(refusals_, std::nullopt);
   add([this, master = std::move(master), login = std::move(login)](Certificate certificate) {
-    const auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()), certificate.master_started);
+    auto ended = end_of(master, certificate.survived_before.value_or(SystemTime()), certificate.master_started);
+    ended.transactions = without_fetched(ended.transactions, master, certificate.successor_set);
     // A later reading would also show the commits that the fence has ended.
     const bool is_first_reading = certificate.provisional_until || certificate.down_since;
     if (is_first_reading && ended.restart != Restart::none && !certificate.successor_set.contains(ended.transactions)) {
@@ -111,7 +134,8 @@ void CertificateSettlement::fenced(FencedMaster master, mysql::ConnectOptions lo
     }
     certificate = settle(std::move(certificate), ended);
     // A replica that the failover could not reach may have returned on the old master's side of a partition.
-    if (is_first_reading && !certificate.successor_set.contains(master.completed)) {
+    if (is_first_reading &&
+        !certificate.successor_set.contains(without_fetched(master.completed, master, certificate.successor_set))) {
       refute(certificate, "has commits that its successor lacks, and that were not seen to wait");
     }
     return certificate;

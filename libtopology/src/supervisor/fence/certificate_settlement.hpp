@@ -35,6 +35,7 @@ struct FencedMaster {
   std::optional<std::uint64_t> bypass_count{};        // when it was reached; the fence itself raises it
   TransactionSet completed{};  // when it was reached, as far as that is known: without the commits that waited
   bool was_shut_down = false;  // see has_started_after_shutdown()
+  bool has_outside_source = false;
 };
 
 // Whether it has restarted since its last ping, and what it can have acknowledged then.  `started` is

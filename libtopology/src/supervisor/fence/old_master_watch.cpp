@@ -16,6 +16,7 @@
 #include "supervisor/fence/rejoin_options.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/lease.hpp"
+#include "supervisor/state/record_keeper.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
 
@@ -276,6 +277,7 @@ asio::awaitable<void> OldMasterWatch::settle_certificate(ServerControl& control,
   if (!may_watch() || is_copy() || follows_its_cluster(master.state.channels)) {
     co_return;
   }
+  master.has_outside_source = context_.keeper->outside_source(master_.key).has_value();
   if (!master.was_writable && !certificate_->is_over()) {
     const auto deadline = steady_clock::now() + reading_timeout;
     auto login = options().connect_options(master_.key);

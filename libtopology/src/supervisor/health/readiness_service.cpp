@@ -307,6 +307,9 @@ asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection
   const auto policy = policy_;
   auto found = co_await read_settings(context_.tasks, *policy, std::move(servers));
   for (auto& [server, answer] : found) {
+    if (answer && policy->observes_only) {
+      answer->may_promote = true;  // a trial needs no privileges for changes, so missing ones are only a warning
+    }
     settings_.insert_or_assign(server, std::move(answer));
     read_at_[server] = steady_clock::now();
   }

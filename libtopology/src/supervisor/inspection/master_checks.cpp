@@ -6,6 +6,7 @@
 #include "control/control_statements.hpp"
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "core/outside_channels.hpp"
 #include "core/server_start.hpp"
 #include "engine/restart_checks.hpp"
 #include "engine/write_terms.hpp"
@@ -30,14 +31,14 @@ RestartEvidence::Task RestartEvidence::read_data_mark(mysql::ServerControl& cont
   auto mark = co_await operations::read_data_mark(control, deadline);
   // The session belongs to one process, and a new role would have changed gtid_slave_pos or the probed channels.
   const auto probed = context_.keeper->last_probe(master_);
-  if (mark && data_mark_ && probed && !probed->read_only && probed->channels.empty() && !data_mark_->has_source &&
+  if (mark && data_mark_ && probed && !probed->read_only && !has_channels(*probed) && !data_mark_->has_source &&
       mark->slave_position == data_mark_->slave_position) {
     mark->process = data_mark_->process;
   } else if (mark) {
     const auto state = co_await control.read_state(deadline);
     if (state && !state->read_only) {
       mark->process = state->started;
-      mark->has_source = !state->channels.empty();
+      mark->has_source = has_channels(*state);
     }
   }
   if (mark && mark->process != std::chrono::sys_seconds()) {

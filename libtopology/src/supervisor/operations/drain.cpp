@@ -7,6 +7,7 @@
 #include "policy/drain_plan.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
+#include "policy/stream_replica.hpp"
 #include "supervisor/operations/drains.hpp"
 #include "supervisor/state/record_keeper.hpp"
 
@@ -86,6 +87,12 @@ class ClusterDrain {
     for (auto key = leaving_.begin(); done && key != leaving_.end(); ++key) {
       done = co_await record(*key);
     }
+    if (done && !run_.options.dry_run && run_.drains.context.policy.chooses_stream_replica) {
+      const DrainRun::Obstacle readers = [this] { return find_readers(); };
+      const auto deadline = operations::Clock::now() + 15s;
+      const auto left = co_await run_.await(readers, deadline);
+      run_.report.warnings.insert(run_.report.warnings.end(), left && !left->empty() ? 1 : 0, left ? *left : "");
+    }
     if (done && plan_.lower_wait_count) {
       run_.report.warnings.push_back(
           format("semi-sync is lowered until {}, so a failure of the master may lose commits",
@@ -137,6 +144,16 @@ class ClusterDrain {
                 : plan_drain(cluster, leaving_, run_.view, run_.drains.context.policy.durability(cluster));
     co_return retires() && !plan_.candidates.empty() ? refusal("{} has become the master", *plan_.master)
                                                      : Result<void>();
+  }
+
+  asio::awaitable<Result<std::string>> find_readers() {
+    const auto& context = run_.drains.context;
+    const auto* const recorded = context.keeper->record_of(*leaving_.begin());
+    const auto stream = recorded == nullptr ? Stream() : recorded->second.stream;
+    const bool will_move = leaving_.contains(stream.replica) && can_move_stream(recorded->second, context.view());
+    co_return will_move || leaving_.contains(stream.former)
+        ? format("the readers of the binary log have not left {}", will_move ? stream.replica : stream.former)
+        : "";
   }
 
   asio::awaitable<Result<std::string>> find_obstacle() {

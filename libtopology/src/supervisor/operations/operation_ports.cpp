@@ -194,6 +194,11 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
       co_return recorded.error();
     }
   }
+  if (const auto* const home = context_.keeper->record_of(*request.destination)) {
+    auto& starts = context_.keeper->records()[home->first].log_starts;
+    std::erase_if(starts, [&](const LogStart& each) { return each.server == server; });
+    starts.push_back({server, std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now())});
+  }
   const std::function<void(MemberNote&)> count = [rewind](MemberNote& note) { mark_incomplete(note, rewind); };
   const auto stored = co_await context_.keeper->amend(server, count);
   co_return stored;

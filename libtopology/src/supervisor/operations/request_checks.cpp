@@ -131,6 +131,17 @@ TransactionSet received_by_successor(std::span<const recovery::JournalEntry> jou
 }
 
 // A recovery that another node has finished lacks the coordinates, but its journal has the transactions.
+// The source that is about to be declared is outside from the first reading on.
+auto with_outside_source(const operations::Options& options, const InstanceKey& source) {
+  return [plain = options.connect_options, resolve = options.resolve, source](const InstanceKey& key) {
+    auto connect = plain(key);
+    connect.is_outside = [known = connect.is_outside, resolve, source](const InstanceKey& name) {
+      return resolve(name) == resolve(source) || (known && known(name));
+    };
+    return connect;
+  };
+}
+
 asio::awaitable<void> recall_promotion(OperationStore& store, InstanceKey server, operations::Options& options) {
   const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
   const auto promotions = co_await store.ask(question);
@@ -167,7 +178,10 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refusal(Refusal::maintenance, "{} is in maintenance by {}; use end-maintenance", request.instance,
                       maintenance);
   }
-  const bool needs_fence_list = moves_replicas(*row) || row->kind == Kind::takeover || row->kind == Kind::rejoin ||
+  if (const auto source = parse_instance_key(request.value); source && row->kind == Kind::set_source) {
+    options.connect_options = with_outside_source(options, *source);
+  }
+  const bool needs_fence_list = moves_replicas(*row) || row->is_for_cluster() || row->kind == Kind::rejoin ||
                                 row->kind == Kind::rebuild || row->kind == Kind::purge || row->name == "set-writeable";
   if (!needs_fence_list) {
     co_return Result<void>();

@@ -177,7 +177,7 @@ asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
 asio::awaitable<Result<void>> TakeoverRecord::publish(InstanceKey successor) {
   active_.record_takeover(finding_, successor);
   auto published = Result<void>();
-  if (context_.publish) {
+  if (context_.publish && !context_.view().record_of(finding_.cluster.id).is_standby()) {
     published = co_await context_.publish(finding_.cluster.alias, successor);
   }
   co_return published;

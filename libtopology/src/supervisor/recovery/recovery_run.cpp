@@ -258,6 +258,7 @@ void renew(recovery::Contender& contender, Context& context) {
     contender.rule = now.rule;
     contender.veto = std::move(now.veto);
     contender.may_hold = std::move(now.may_hold);
+    contender.has_new_logs = now.has_new_logs;
     contender.second_choice = std::move(now.second_choice);
   }
 }
@@ -271,6 +272,9 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
   own.choose_account(finding.key, own);
   options.credentials_query = own.credentials_query;
   options.replication_account = own.replication_account;
+  if (view.record_of(finding.cluster.id).is_standby()) {
+    options.promotion = recovery::Promotion::standby;
+  }
   RecoveryReport report;
   if (kind_of(finding) == RecoveredKind::read_only_master) {
     auto master = read_only_master(view, details);

@@ -1,6 +1,7 @@
 // Stores the records that have changed, and applies the events of the write terms to them.
 #include "supervisor/state/record_keeper.hpp"
 
+#include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -160,6 +161,16 @@ void RecordKeeper::index_members(const ClusterId& cluster) {
   add(record.last_writer());
 }
 
+std::vector<const ClusterRecords::value_type*> RecordKeeper::records_listing(const InstanceKey& server) const {
+  std::vector<const ClusterRecords::value_type*> listing;
+  for (auto [each, last] = listed_in_.equal_range(server); each != last; ++each) {
+    if (const auto found = records_.find(each->second); found != records_.end() && found->second.lists(server)) {
+      listing.push_back(&*found);
+    }
+  }
+  return listing;
+}
+
 // During a promotion the topology splits the cluster, and the parts get other ids. The write term of a cluster in which
 // work is running therefore comes first, then the record under the server's present id, and then any that lists it.
 const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& server) const {
@@ -172,11 +183,8 @@ const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& ser
     const bool has_term = each.second.has_term();
     return std::tuple((is_own || has_term) && context_.activities.has_work(each.first), is_own, has_term);
   };
-  for (auto [each, last] = listed_in_.equal_range(server); each != last; ++each) {
-    const auto found = records_.find(each->second);
-    if (found != records_.end() && found->second.lists(server) && (best == nullptr || rank(*found) > rank(*best))) {
-      best = &*found;
-    }
+  for (const auto* const each : records_listing(server)) {
+    best = best == nullptr || rank(*each) > rank(*best) ? each : best;
   }
   return best;
 }
@@ -289,7 +297,7 @@ void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topolog
   for (const auto* server : servers) {
     // Its gtid_slave_pos has changed, and it may be the master again before any probe has seen it as a replica.
     if (const auto note = notes_.find(server->key); note != notes_.end() && note->second.data_mark &&
-                                                    !note->second.data_mark->has_source && !server->channels.empty()) {
+                                                    !note->second.data_mark->has_source && has_channels(*server)) {
       auto& mark = note->second.data_mark;
       mark->has_source = true;
       mark = is_same_start(mark->process, server->started) ? mark : std::nullopt;

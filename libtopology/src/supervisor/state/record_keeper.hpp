@@ -32,12 +32,21 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] const ClusterRecords::value_type* record_of(const InstanceKey& server) const;
   // Lets record_of() find the present members of the cluster. Storing the record does so too.
   void index_members(const ClusterId& cluster);
+  // The records as the store is known to have them.
+  [[nodiscard]] const ClusterRecords& stored() const noexcept { return stored_; }
   // The command that stores the cluster's present record, for a proposal that must be atomic with others.
   [[nodiscard]] Command save_command(const ClusterId& cluster);
   // See OnServersRead. The change is stored in the background, ahead of the caller's next journal entry.
   void record_servers(const std::shared_ptr<const Topology>& topology, std::span<const ServerState* const> servers);
   void record_return(const InstanceKey& source) { returned_at_[source] = operations::Clock::now(); }
   [[nodiscard]] bool was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const;
+
+  // See ClusterBoundary.
+  [[nodiscard]] std::optional<bool> is_outside(const Instance& server, const InstanceKey& source) const;
+  // For ConnectOptions::is_outside.
+  [[nodiscard]] std::vector<InstanceKey> outside_sources_of(const InstanceKey& server) const;
+  // What the cluster declares for its writes, even while it is a standby.
+  std::function<Durability(const Cluster&)> declared_durability;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
@@ -50,8 +59,11 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
+  [[nodiscard]] std::optional<OutsideSource> outside_source(const InstanceKey& member) const override;
+  [[nodiscard]] Done declare(InstanceKey master, std::optional<OutsideSource> source) override;
 
  private:
+  [[nodiscard]] std::vector<const ClusterRecords::value_type*> records_listing(const InstanceKey& server) const;
   // Null unless the record_of() the server has Durability::wait.
   [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
 
@@ -69,6 +81,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   std::multimap<InstanceKey, ClusterId> listed_in_;  // may also name records that no longer list the server
   ClusterRecords stored_;                            // as the store has them
   std::set<ClusterId> writing_;
+  std::map<InstanceKey, InstanceKey> declaring_;  // the source of each master whose declaration is not on record yet
   boost::asio::steady_timer written_{context_.tasks.executor(), operations::Clock::time_point::max()};
   std::map<InstanceKey, operations::Clock::time_point> admitted_at_;
   std::map<InstanceKey, operations::Clock::time_point> returned_at_;  // after the detector had lost it

@@ -1,6 +1,6 @@
 // The operations that the pages offer. Source of the names, apart from the drains: topology/operations/table.hpp.
 import type { Instance } from '../api_types.ts';
-import { words } from '../text.ts';
+import { nameOf, words } from '../text.ts';
 import { isReplica } from '../topology/instance_state.ts';
 
 export interface Entry {
@@ -22,6 +22,7 @@ const below = { ...place, only: (instance: Instance) => (instance.Replicas ?? []
 const writes = { group: 'Allow or stop writes' };
 const durability = { group: 'Change semi-sync' };
 const repair = { group: 'Repair it' };
+const outside = { group: 'Replicate from outside the cluster', only: (instance: Instance) => instance.ClusterName === nameOf(instance.Key) };
 const upkeep = { group: 'Routine work' };
 const inspect = { group: 'Look without changing anything', effect: 'reads' } as const;
 
@@ -64,6 +65,10 @@ export const catalog = {
   'reset-replica': { ...source, label: 'Remove the replication settings', effect: 'irreversible' },
   'flush-binary-logs': { ...upkeep, label: 'Flush the binary logs', value: optional('Until this log (optional)') },
   'purge-binary-logs': { ...upkeep, label: 'Purge binary logs', value: required('Before this log, or “latest”'), effect: 'irreversible' },
+  'set-source': { ...outside, label: 'Replicate from an outside source', value: required('Source as HOST:PORT') },
+  'set-standby-source': { ...outside, label: 'Make the cluster a standby', value: required('Source as HOST:PORT') },
+  'remove-source': { ...outside, label: 'Remove the outside source' },
+  promote: { ...outside, label: 'Promote the standby', effect: 'irreversible' },
   'rehearse-rescue': { ...upkeep, label: 'Rehearse a rescue' },
   'kill-query': { ...upkeep, label: 'Kill a query', value: required('Process ID') },
   'locate-gtid-errant': { ...inspect, label: 'Locate errant transactions', only: isErrant },

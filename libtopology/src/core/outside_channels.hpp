@@ -1,0 +1,33 @@
+// The channels by which a server replicates from outside its cluster.
+#pragma once
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "topology/replication_channel.hpp"
+
+namespace topology {
+
+// These take an Instance or a ServerState.
+
+// Moves the selected channels to its outside_channels.
+void set_apart(auto& server, const auto& is_outside) {
+  for (auto& channel : std::exchange(server.channels, {})) {
+    (is_outside(channel) ? server.outside_channels : server.channels).push_back(std::move(channel));
+  }
+}
+
+[[nodiscard]] bool has_channels(const auto& server) {
+  return !server.channels.empty() || !server.outside_channels.empty();
+}
+
+// Its channels, and then its outside channels.
+[[nodiscard]] std::vector<ReplicationChannel> all_channels(const auto& server) {
+  auto all = server.channels;
+  std::ranges::copy(server.outside_channels, std::back_inserter(all));
+  return all;
+}
+
+}  // namespace topology

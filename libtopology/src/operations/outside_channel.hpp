@@ -1,0 +1,35 @@
+// Finds, creates and removes the channel by which a master replicates from outside its cluster.
+#pragma once
+
+#include "engine/write_terms.hpp"
+
+namespace topology::operations {
+
+// The replication account that is configured for the source.
+[[nodiscard]] std::optional<mysql::Credentials> account_for(const InstanceKey& source, const Options& options);
+
+// Takes an Instance or a ServerState. Null if it has no outside channel from that source.
+[[nodiscard]] const ReplicationChannel* outside_channel(const auto& server, const InstanceKey& source,
+                                                        const Options& options) {
+  const auto found = std::ranges::find_if(server.outside_channels, [&](const ReplicationChannel& each) {
+    return options.resolve(each.source) == options.resolve(source);
+  });
+  return found == server.outside_channels.end() ? nullptr : &*found;
+}
+
+// Null without a declaration, or without its channel.
+[[nodiscard]] inline const ReplicationChannel* declared_channel(const Operation& operation, const Server& server) {
+  const auto source = outside_source_of(operation, server);
+  return source ? outside_channel(server.state, source->server, operation.options) : nullptr;
+}
+
+// Creates and starts the channel. The semi-sync replica role ends first, or the source would count on this server.
+[[nodiscard]] Changes outside_channel_changes(const ServerState& master, const OutsideSource& source,
+                                              mysql::Credentials account);
+
+// What becomes of the transactions that wait in the relay log. They are also applied if the source is not connected.
+enum class RelayLog { applied, fetched_again };
+[[nodiscard]] Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel,
+                                          RelayLog relay_log);
+
+}  // namespace topology::operations

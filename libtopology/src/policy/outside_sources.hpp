@@ -1,0 +1,19 @@
+// Keeps the channel from a cluster's outside source on its master, and on no other member. All functions are pure.
+#pragma once
+
+#include "policy/plan.hpp"
+
+namespace topology::supervisor {
+
+// Rules of plan().
+[[nodiscard]] std::vector<Repair> move_outside_channel(const ClusterState& state);
+
+// Notes the channels that nobody has declared. `master` is the record's last writer, with a current probe.
+void follow_outside_sources(ClusterRecord& record, const Node& master, const FleetView& view,
+                            const SupervisorPolicy& policy);
+
+// Replaces or ends the declaration. `durability` is what the cluster declares for its writes.
+[[nodiscard]] ClusterRecord with_source(ClusterRecord record, std::optional<OutsideSource> source,
+                                        Durability durability);
+
+}  // namespace topology::supervisor
