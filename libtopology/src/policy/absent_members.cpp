@@ -1,6 +1,7 @@
 // Only a probe that is newer than the loss counts.
 #include "policy/absent_members.hpp"
 
+#include "core/format.hpp"
 #include "policy/overdue_probe.hpp"
 #include "topology/problems.hpp"
 
@@ -105,6 +106,35 @@ std::vector<InstanceKey> found_again(const FleetView& view,
     }
   }
   return keys;
+}
+
+std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view) {
+  const auto& record = view.record_of(cluster.id);
+  std::vector<DeposedMaster> masters;
+  if (!record.has_term() || record.last_writer() != master.key() || record.members.size() <= cluster.members.size()) {
+    return masters;
+  }
+  for (const auto& key : record.members) {
+    const auto* const node = view.find(key);
+    const auto* const seen = node == nullptr ? nullptr : node->instance();
+    if (seen == nullptr || node->observation->check.last_check_valid || seen->read_only || seen->is_replica() ||
+        !seen->semi_sync.master_status || !node->replicas.empty() || view.note_on(key).deposed) {
+      continue;
+    }
+    // No recovery has this uid, so the server is treated like one whose recovery has been purged.
+    auto uid = format("unseen:{}:{}", key, node->observation->check.last_seen.time_since_epoch().count());
+    auto& old = masters.emplace_back(DeposedMaster{.key = key,
+                                                   .recovery_uid = std::move(uid),
+                                                   .cluster_id = cluster.id,
+                                                   .successor = master.key(),
+                                                   .identity = identity_of(*seen),
+                                                   .successor_identity = identity_of(*master.instance()),
+                                                   .rival_since = view.now});
+    for (const auto replica : master.replicas) {
+      old.followers.push_back(view.topology->node(replica).key());
+    }
+  }
+  return masters;
 }
 
 }  // namespace topology::supervisor

@@ -26,4 +26,10 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
 // cluster, and no cluster of their own. Neither is a server that is joining a cluster.
 [[nodiscard]] bool is_remnant(const Cluster& cluster, const FleetView& view);
 
+// The members that `master` has replaced under a write term without a recorded recovery: by SQL, or before a restore.
+// They do not answer, were last seen as semi-sync masters, and have no replica left. Such a server can complete no
+// commit, so a fence costs its clients nothing.
+[[nodiscard]] std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master,
+                                                           const FleetView& view);
+
 }  // namespace topology::supervisor

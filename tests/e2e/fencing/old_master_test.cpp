@@ -1,6 +1,7 @@
 // Which servers are fenced after a failover, and how soon.
 #include <fstream>
 
+#include "failover/watched_cluster.hpp"
 #include "managed_cluster.hpp"
 
 namespace fencing {
@@ -33,6 +34,32 @@ TEST_CASE("Another server at an old master's address is left alone, also after a
   INFO(rejoin.errors << cluster.orchestrator.log());
   CHECK(e2e::contains(rejoin.errors, "--force"));
   CHECK(has_read_only(cluster.master, "0"));
+}
+
+TEST_CASE("A writer whose replicas were given to another master by SQL is fenced when it returns") {
+  e2e::WatchedCluster shop(
+      {.semi_sync = sandbox::SemiSync::on, .settings = {"sync-binlog=1", "innodb-flush-log-at-trx-commit=1"}});
+  auto& servers = shop.servers;
+  shop.start({{"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}});
+  REQUIRE(shop.shows({"status"}, 0, "semi-sync  yes"));
+  REQUIRE(shop.node.stop() == 0);
+  servers[0].kill();
+  for (const auto* statement : {"STOP SLAVE", "RESET SLAVE ALL", "SET GLOBAL read_only = OFF"}) {
+    servers[1].execute(statement);
+  }
+  servers.enable_semi_sync(1);
+  servers[2].execute("STOP SLAVE");
+  servers.replicate(2, 1);
+  shop.node.start();
+  REQUIRE(shop.logs("without a recovery; the old master is fenced when it answers"));
+
+  REQUIRE(shop.node.stop() == 0);
+  servers.set_role_at_start(0, e2e::DatabaseCluster::Role::master);
+  servers.start(0);
+  REQUIRE(has_read_only(servers[0], "0"));
+  shop.node.start();
+  CHECK(becomes_read_only(servers[0]));
+  CHECK(has_read_only(servers[1], "0"));
 }
 
 TEST_CASE("An old master that came back with a lost replica is not replaced a second time") {

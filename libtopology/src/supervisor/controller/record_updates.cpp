@@ -64,6 +64,7 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
     }
   } else if (!context_.activities.must_wait(Work::record_update, cluster.id)) {
     co_await update_master(cluster, *master, view);
+    fence_abandoned_masters(cluster, *master, view);
   }
   if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
     reviews_->consider(cluster.id, *view.topology, *master);
@@ -87,6 +88,7 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
   if (record.is_standby() && (master->key() == record.last_writer() || !master->replicas.empty())) {
     record.master = master->key();
     record.successor.reset();
+    record.has_former_source = record.has_former_source && master->former_source;
     follow_members(record.members, cluster, *view.topology);
     keeper_.index_members(cluster.id);
     follow_stream(record, *master, view, context_.policy);
@@ -163,6 +165,17 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
   follow_stream(records_[cluster.id], master, view, context_.policy);
   keeper_.index_members(cluster.id);
+}
+
+void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view) {
+  for (const auto& old : abandoned_masters(cluster, master, view)) {
+    if (context_.fence_list->role_of(old.key) == MasterRole::none && context_.activities.is_idle(cluster.id)) {
+      context_.log.warning({.instance = old.key.to_string()},
+                           "{} has taken the place of {} without a recovery; the old master is fenced when it answers",
+                           old.successor, old.key);
+      context_.fence_list->add({old});
+    }
+  }
 }
 
 // After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
