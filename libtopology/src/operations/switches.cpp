@@ -219,7 +219,9 @@ Done prepare_reopening(Operation& operation, Server& server) {
   auto& writer = term ? operation.server(term->writer) : server;
   const bool is_replica = (replicas.empty() && !server.state.channels.empty()) ||
                           std::ranges::any_of(server.state.channels, is_started, &ReplicationChannel::io_thread);
-  if (is_replica && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
+  // An interrupted switchover leaves the writer with a channel from its successor.
+  const bool is_writer = term && &writer == &server;
+  if (is_replica && !is_writer && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
     const bool lacks_master =
         &writer != &server && (writer.has_failed() || (writer.is_read() && writer.state.read_only));
     co_return lacks_master ? operation.refuse(Refusal::data_loss,

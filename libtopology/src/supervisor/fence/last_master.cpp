@@ -16,15 +16,15 @@ namespace {
 recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& context) {
   const auto view = context.view();
   const auto index = view.topology->find(server);
-  if (!index || view.topology->node(*index).master) {
+  const auto* const recorded = context.keeper->record_of(server);
+  const bool is_recorded = recorded != nullptr && recorded->second.last_writer() == server;
+  // A write term names its writer, even if an interrupted switchover has given that server a source.
+  if (!index || (view.topology->node(*index).master && !(is_recorded && recorded->second.has_term()))) {
     return {};
   }
-  const auto* const recorded = context.keeper->record_of(server);
   Finding finding;
   finding.key = server;
-  finding.cluster.id = recorded != nullptr && recorded->second.last_writer() == server
-                           ? recorded->first
-                           : view.topology->cluster_of(view.topology->node(*index)).id;
+  finding.cluster.id = is_recorded ? recorded->first : view.topology->cluster_of(view.topology->node(*index)).id;
   const auto& detector = context.monitor.detector();
   return read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
 }
