@@ -59,7 +59,7 @@ Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, 
   return {.point = point_with_command(ReadinessPoint::Kind::lost_history, key, std::move(problem)),
           .activity = Activity::completion,
           .changes = forget_source,
-          .is_automatic = record.durability != Durability::undeclared};
+          .is_automatic = record.durability != Durability::undeclared || record.is_standby()};
 }
 
 class RepairRules {
@@ -348,8 +348,9 @@ std::vector<Repair> finish_promotion(const ClusterState& state) {
     return {};
   }
   const auto& node = *writer;
-  // A write term names its writer, wherever the channel has put that in the topology.
-  if (record.has_term() && record.has_former_source && node.observation->check.last_check_valid && source_of(node) &&
+  // A write term or a standby's record names the master, wherever the channel has put that in the topology.
+  if ((record.has_term() || record.is_standby()) && record.has_former_source &&
+      node.observation->check.last_check_valid && source_of(node) &&
       std::ranges::binary_search(record.members, view.topology->node(*source_of(node)).key())) {
     return {unfinished_promotion(node, record, view)};
   }

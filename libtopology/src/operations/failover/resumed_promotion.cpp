@@ -90,6 +90,11 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
     report_promoted(failover, master, begun, "takes writes already");
     co_return PromotionResult{Next::hand_over, std::move(master)};
   }
+  // A successor that stays read-only is past the point of no return once its channel is gone.
+  if (failover.options.promotion != Promotion::writable && successor.channel() == nullptr) {
+    report_promoted(failover, master, begun, "is left read-only");
+    co_return PromotionResult{Next::hand_over, std::move(master)};
+  }
   if (is_writer(failover, master) && successor.server().has_restarted()) {
     keep_failed_successor(failover, master, begun, "it has restarted");
     co_return PromotionResult{Next::hand_over, std::move(master)};

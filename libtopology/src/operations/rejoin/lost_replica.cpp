@@ -78,8 +78,9 @@ boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(operatio
   }
   // A writer that has restarted may need this very replica in order to be made writable.
   const auto term = term_of(operation, master);
-  const bool is_writer = term && term->writer == master.key() && master.state.channels.empty();
-  if (read && master.state.read_only && !is_writer) {
+  const bool is_master =
+      ((term && term->writer == master.key()) || is_standby(operation, master)) && master.state.channels.empty();
+  if (read && master.state.read_only && !is_master) {
     co_return operations::refusal("{} has no master to follow: {} is read-only", replica.key(), master.key());
   }
   co_return read ? movable_channel(operation, replica.state, master.state) : read.error();

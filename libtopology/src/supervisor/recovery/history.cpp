@@ -192,7 +192,7 @@ namespace {
 
 void record_successor(ClusterRecord& record, const Finding& finding, const RecoveryOrder& order,
                       const recovery::RecoveryReport& report) {
-  if (!record.has_settings()) {
+  if (!record.has_settings() && !record.is_standby()) {
     return;
   }
   record = with_successor(std::move(record), *report.successor);

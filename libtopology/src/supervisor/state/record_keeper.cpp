@@ -335,8 +335,9 @@ void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topolog
 }
 
 void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
-  if (const auto* const found = record_with_term(replica.key);
-      found != nullptr && found->second.last_writer() != replica.key) {
+  if (const auto* const found = record_of(replica.key); found != nullptr &&
+                                                        (found->second.has_term() || found->second.is_standby()) &&
+                                                        found->second.last_writer() != replica.key) {
     records_[found->first].end_interruption(replica.key);
     records_[found->first].interrupted.push_back(replica);
     context_.activities.record_change(replica.key);
@@ -345,7 +346,7 @@ void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
 }
 
 void RecordKeeper::end_interruption(const InstanceKey& replica) {
-  if (const auto* const found = record_with_term(replica);
+  if (const auto* const found = record_of(replica);
       found != nullptr && records_[found->first].end_interruption(replica)) {
     context_.tasks.spawn("storing a cluster record", save_later(shared_from_this(), found->first));
   }
