@@ -31,33 +31,29 @@ Changes outside_channel_changes(const ServerState& master, const OutsideSource& 
   return changes;
 }
 
-Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel, RelayLog relay_log) {
+Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel) {
   const auto unapplied = [&server, name = channel.name](const ServerState& state) {
     const auto now = std::ranges::find(state.outside_channels, name, &ReplicationChannel::name);
     const auto received = TransactionSet::parse(state.version.flavour,
                                                 now == state.outside_channels.end() ? "" : now->retrieved_gtid_set);
     return received ? received->subtracted(transactions_of(server)) : TransactionSet();
   };
-  auto done = Result<void>();
-  if (relay_log == RelayLog::applied || channel.io_thread != ThreadState::running) {
-    mysql::Change stop = ChangeOutsideChannel{mysql::StopThreads{channel.name, mysql::ReplicationThreads::receiver}};
-    done = co_await operation.attempt(server, std::move(stop));
-    const std::function<bool(const ServerState&)> is_applied = [&](const auto& now) { return unapplied(now).empty(); };
-    const bool can_apply = is_started(channel.sql_thread) && !server.connect_options().model;
-    if (done && can_apply) {
-      const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-      const auto applied = co_await await_state(operation, server, is_applied, deadline);
-      done = applied ? done : applied.error();
-    }
-    if (done && !is_applied(server.state) && (can_apply || !is_started(channel.sql_thread))) {
-      done = operation.refuse(Refusal::relay_log, "{} has not applied {} from {}; let it apply them first",
-                              server.key(), unapplied(server.state), channel.source);
-    }
-    if (!done && is_started(channel.io_thread)) {
-      mysql::Change start =
-          ChangeOutsideChannel{mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
-      [[maybe_unused]] const auto started = co_await operation.attempt(server, std::move(start));
-    }
+  mysql::Change stop = ChangeOutsideChannel{mysql::StopThreads{channel.name, mysql::ReplicationThreads::receiver}};
+  auto done = co_await operation.attempt(server, std::move(stop));
+  const std::function<bool(const ServerState&)> is_applied = [&](const auto& now) { return unapplied(now).empty(); };
+  const bool can_apply = is_started(channel.sql_thread) && !server.connect_options().model;
+  if (done && can_apply) {
+    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+    const auto applied = co_await await_state(operation, server, is_applied, deadline);
+    done = applied ? done : applied.error();
+  }
+  if (done && !is_applied(server.state) && (can_apply || !is_started(channel.sql_thread))) {
+    done = operation.refuse(Refusal::relay_log, "{} has not applied {} from {}; let it apply them first", server.key(),
+                            unapplied(server.state), channel.source);
+  }
+  if (!done && is_started(channel.io_thread)) {
+    mysql::Change start = ChangeOutsideChannel{mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
+    [[maybe_unused]] const auto started = co_await operation.attempt(server, std::move(start));
   }
   if (done) {
     mysql::Change removal = ChangeOutsideChannel{mysql::ForgetSource{channel.name}};

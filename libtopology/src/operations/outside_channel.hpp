@@ -27,9 +27,7 @@ namespace topology::operations {
 [[nodiscard]] Changes outside_channel_changes(const ServerState& master, const OutsideSource& source,
                                               mysql::Credentials account);
 
-// What becomes of the transactions that wait in the relay log. They are also applied if the source is not connected.
-enum class RelayLog { applied, fetched_again };
-[[nodiscard]] Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel,
-                                          RelayLog relay_log);
+// Applies the relay log first, because the source may have purged those transactions.
+[[nodiscard]] Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel);
 
 }  // namespace topology::operations

@@ -266,7 +266,7 @@ Done connect_to_source(Operation& operation, Server& master, const OutsideSource
   }
   for (const auto& channel : others) {
     if (done && channel.name == source.channel) {  // from the former source of a standby
-      done = co_await remove_outside_channel(operation, master, channel, RelayLog::applied);
+      done = co_await remove_outside_channel(operation, master, channel);
     }
   }
   const auto changes = outside_channel_changes(master.state, source, *account_for(source.server, operation.options));
@@ -341,7 +341,7 @@ Done remove_declared_channel(Operation& operation, Server& master) {
     co_return Result<void>();
   }
   const auto channel = *found;
-  const auto done = co_await remove_outside_channel(operation, master, channel, RelayLog::applied);
+  const auto done = co_await remove_outside_channel(operation, master, channel);
   co_return done;
 }
 

@@ -62,7 +62,8 @@ Handover::Task Handover::publish() {
   auto begun = Clock::now();
   if (operation_.ports.publish) {
     const auto published = co_await operation_.ports.publish(new_.key());
-    note(Step::publish, begun, new_, published, "is published");
+    note(Step::publish, begun, new_, published,
+         is_standby(operation_, new_) ? "is not published, as the master of a standby" : "is published");
   }
   begun = Clock::now();
   const auto ran = co_await operation_.run_hooks(HookMoment::post_takeover_window);

@@ -50,13 +50,21 @@ Done open_ring(Operation& operation, Server& master, Server& candidate, const Ta
 // old master needs its name.
 Done give_up_outside_channels(Operation& operation, Server& master, const TakeoverPlan& plan) {
   const auto* const declared = declared_channel(operation, master);
+  const auto declared_name = declared == nullptr ? std::nullopt : std::optional(declared->name);
   auto channels = master.state.outside_channels;
   std::erase_if(channels, [&](const ReplicationChannel& each) {
-    return each.name != plan.channel && (declared == nullptr || each.name != declared->name);
+    return each.name != plan.channel && each.name != declared_name;
   });
   auto done = Result<void>();
   for (std::size_t at = 0; done && at < channels.size(); ++at) {
-    done = co_await remove_outside_channel(operation, master, channels[at], RelayLog::fetched_again);
+    const auto& channel = channels[at];
+    const bool is_declared = channel.name == declared_name;
+    done = co_await remove_outside_channel(operation, master, channel);
+    if (done && !is_declared) {
+      operation.report.warnings.push_back(
+          format("channel '{}' of {} from {} is removed, also if the switchover fails; create it again on the master",
+                 channel.name, master.key(), channel.source));
+    }
   }
   co_return done;
 }

@@ -84,6 +84,20 @@ void check_refusals(FedCluster& shop) {
   CHECK_FALSE(e2e::contains(shop.dba.run({"status", "shop"}).output, "set-source"));
 }
 
+// The source may have purged what waits in the relay log.
+void check_unapplied_relay_log(FedCluster& shop, const std::string& candidate) {
+  auto& master = shop.servers[shop.user.cluster.master()];
+  const auto applier = [&](const std::string& verb) {
+    master.execute(verb +
+                   (is_mysql(master) ? " REPLICA SQL_THREAD FOR CHANNEL 'outside'" : " SLAVE 'outside' SQL_THREAD"));
+  };
+  applier("STOP");
+  CHECK(shop.dba.sees({"switchover", "shop", candidate, "--dry-run"}, 1, "let it apply them first"));
+  CHECK(shop.dba.gets({"switchover", "shop", candidate}, 1, "let it apply them first"));
+  applier("START");
+  REQUIRE(shop.is_fed());
+}
+
 // The channel of the old master starts with it, so rows of the source follow the extra transaction.
 void check_rewind(FedCluster& shop) {
   const auto number = shop.user.cluster.master();
@@ -126,6 +140,7 @@ void check_fed_cluster(sandbox::Flavour flavour) {
   REQUIRE(shop.is_fed());
   CHECK(shop.dba.gets({"audit-recovery", "shop"}, 0, "LOSSLESS"));
 
+  check_unapplied_relay_log(shop, shop.servers[0].endpoint());
   REQUIRE(shop.dba.gets({"switchover", "shop", shop.servers[0].endpoint()}, 0, "is now the master"));
   REQUIRE(shop.is_fed());
   REQUIRE(shop.dba.sees({"drain", shop.servers[0].endpoint()}, 0, "can be stopped"));
