@@ -76,6 +76,8 @@ bool Faults::change_hosts(const std::string& verb, const Hosts& hosts) {
       return false;
     }
   }
+  const auto is_running = [this](Host node) { return world_.state(node) == HostState::running; };
+  if (std::ranges::none_of(nodes, is_running)) judge_.note_end_of_nodes();
   return true;
 }
 

@@ -143,7 +143,11 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     const bool is_adoption = is_record_outdated_ && names_writer;
     adopted_at_ = is_adoption ? world_.now : adopted_at_;
     is_record_outdated_ = is_record_outdated_ && (!names_writer || record_->holders.is_restored);
-    if (record_->has_term() && record_->last_writer() != earlier.writer && !is_adoption) {
+    // The leader may adopt one promotion by SQL while it has not yet seen the next.
+    const bool is_late =
+        !names_writer && !running_recovery_ && std::ranges::count(promoted_by_sql_, record_->last_writer(), key_of) > 0;
+    if (names_writer) promoted_by_sql_.clear();
+    if (record_->has_term() && record_->last_writer() != earlier.writer && !is_adoption && !is_late) {
       is_record_outdated_ = false;
       check_proof();
       check_reason_for_failover();
@@ -186,10 +190,16 @@ void Judge::note_backup() {
 void Judge::note_restore() {
   std::tie(cluster_, record_, recoveries_, acknowledgements_, notes_, downtimed_at_) = backup_;
   is_record_outdated_ = was_restored_ = true;
+  // A successor that has never been writable has no commit of its own, so nothing forbids going on without it.
+  const auto was_opened = [this](const auto& each) { return each.first == writer_ && each.second >= chosen_at_; };
+  if (record_ && record_->last_writer() == key_of(predecessor_) && std::ranges::none_of(openings_, was_opened) &&
+      !world_.servers[writer_].is_writable())
+    std::swap(writer_, predecessor_);
 }
 
 void Judge::note_promotion_by_sql(Host server) {
   predecessor_ = std::exchange(writer_, server);
+  promoted_by_sql_.push_back(server);
   inherited_ = world_.servers[server].rows;
   openings_.emplace_back(server, world_.now);
   unread_ackers_.clear();

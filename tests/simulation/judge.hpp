@@ -37,6 +37,8 @@ class Judge {
   void note_promotion_by_sql(Host server);
   void note_backup();
   void note_restore();
+  // Call it when no node runs any more.
+  void note_end_of_nodes();
 
   void check_certificates();
   // The name of the reason why the cluster may be without commits; "" if it may not.
@@ -112,6 +114,8 @@ class Judge {
   void check_rows(Host server);
   void give_up_unreachable_commits(Host successor);
   // Null unless a successor may lack the row.
+  // A server has lost rows in a crash, because of a setting that no leader had time to see.
+  [[nodiscard]] bool lacks_unflushed_rows(Host server) const;
   [[nodiscard]] const Exception* exception_for(std::size_t row) const;
   void note_recovery(const topology::supervisor::Command& command);
   void check_reason_for_failover();
@@ -172,6 +176,8 @@ class Judge {
   enum class ReceiverChange { other, stopped_by_node, started_again_by_hand };
   std::array<ReceiverChange, most_servers> receiver_changes_{};  // the latest of each server
   std::vector<Exception> exceptions_;
+  std::optional<std::pair<Time, Exception>> last_release_;  // by a shutdown that every node could see
+  std::vector<Host> promoted_by_sql_;                       // since the record last named the writer
   std::array<Time, most_servers> unreadable_at_{};
   std::array<Time, most_servers> readable_at_{};  // or the writer was unreadable too
 

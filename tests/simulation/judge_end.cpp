@@ -49,6 +49,11 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const auto& server = world_.servers[host];
     if (host == writer_) continue;
     if (server.is_writable()) report_("extra-writer", name_of(host) + " is writable beside the master");
+    if ((lacks_unflushed_rows(host) || lacks_unflushed_rows(writer_)) && follows_writer(host) &&
+        has_other_rows(server, world_.servers[writer_])) {
+      report_("exception:unseen-relaxed-flush", name_of(host) + " and its master have different rows");
+      continue;
+    }
     const auto& channel = server.channel;
     const bool is_attached = channel && !channel->source_name.starts_with("//") && follows_writer(channel->source);
     // No GTID shows a row that a rewind has undone elsewhere, once its GTID has been issued again.

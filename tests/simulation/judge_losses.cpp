@@ -33,6 +33,13 @@ void Judge::note_shutdown(Host server) {
   for (Host node = first_node; node < host_count; ++node) {
     if (!world_.reaches(server, node) || group_.leading_voter() == nullptr) return note_bypass(server);
   }
+  last_release_ = {world_.now, {"unseen-bypass", waiting_rows(world_.servers[server]), server, watched_time_ + 1s}};
+}
+
+// The nodes have seen a shutdown only after their next ping, and forget it unless the leader has stored it.
+void Judge::note_end_of_nodes() {
+  if (last_release_ && world_.now - last_release_->first < 1s && record_ && !record_->holders.released_at_shutdown)
+    exceptions_.push_back(last_release_->second);
 }
 
 void Judge::note_relaxed_flush(Host server) {
@@ -65,6 +72,11 @@ const Judge::Exception* Judge::exception_for(std::size_t row) const {
   const auto found = std::ranges::find_if(
       exceptions_, [row](const Exception& each) { return !each.is_only_for_writer && each.rows.test(row); });
   return found == exceptions_.end() ? nullptr : &*found;
+}
+
+bool Judge::lacks_unflushed_rows(Host server) const {
+  const auto is_its_own = [server](const Exception& each) { return each.is_only_for_writer && each.writer == server; };
+  return world_.servers[server].has_crashed_unflushed && std::ranges::any_of(exceptions_, is_its_own);
 }
 
 // Under "lose", a successor needs only what the servers within the leader's reach have.
