@@ -139,7 +139,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
       .resolve = [self](const auto& name) { return self->discovery_->resolved(name); },
       .reader_choice = [&operators = ports.operators](
                            const auto& replica) { return reader_choice(*operators.annotations(), replica); },
-      .stream_replicas = [self] { return self->supervisor_->stream_replicas(); }};
+      .stream_replicas = [self] { return self->supervisor_->stream_replicas(); },
+      .is_standby = [self](const auto& cluster) { return self->supervisor_->is_standby(cluster); }};
   self->configuration_ = configuration;
   auto publishing = self->make_publishing();
   if (!publishing) {
@@ -234,8 +235,12 @@ asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publi
   co_return stored;
 }
 
-asio::awaitable<state::Result<void>> LeaderServices::renew_epoch_origin() {
+asio::awaitable<state::Result<void>> LeaderServices::prepare_promotion(topology::operations::Request request) {
   state::Result<void> stored;
+  const auto trial = co_await supervisor_->dry_run(std::move(request));
+  if (trial.report.error.code) {
+    co_return stored;
+  }
   if (auto commands = publishing_->routing().renew_epoch_origin(); !commands.empty()) {
     stored = co_await apply_as_leader(state_, std::move(commands));
   }

@@ -52,8 +52,9 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] topology::Discovery& discovery() { return *discovery_; }
   [[nodiscard]] Recorder& recorder() { return *recorder_; }
   [[nodiscard]] Publishing& publishing() { return *publishing_; }
-  // Call it before a standby is promoted: its publishing commands may share a target with those of another group.
-  [[nodiscard]] boost::asio::awaitable<state::Result<void>> renew_epoch_origin();
+  // Raises the epochs of the publishing commands, whose targets may be shared with another group. A promotion that
+  // would be refused raises nothing, because the targets must go on accepting that group.
+  [[nodiscard]] boost::asio::awaitable<state::Result<void>> prepare_promotion(topology::operations::Request request);
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
 
  private:

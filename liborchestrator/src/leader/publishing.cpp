@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "leader/address_cache.hpp"
@@ -57,6 +58,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
         routing_(executor, settings, keys().prefix(), picture_, may_write_),
         stores_(settings.kv, routing_.stores(), keys(),
                 [this](auto member, const auto& store) { return with_reconcilers(std::move(member), store); }),
+        streams_(executor, [this] { return wanted_streams(shared_from_this()); }),
         replica_health_({settings.kv.replica_max_lag, settings.kv.replica_remove_after, settings.kv.replica_add_after,
                          settings.poll_interval},
                         std::chrono::system_clock::now()),
@@ -68,7 +70,8 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   [[nodiscard]] StoreSet& stores() { return stores_; }
   [[nodiscard]] const RoutingTargets& routing() const { return routing_; }
   [[nodiscard]] KeyRegistry& registry() { return *registry_; }
-  [[nodiscard]] kvstore::Result<void> open_streams();
+  [[nodiscard]] const StreamTargets& streams() const { return streams_; }
+  [[nodiscard]] kvstore::Result<void> open_stores();
   void start();
   void stop();
   asio::awaitable<kvstore::PublishReport> submit(TopologyPtr picture, Only only);
@@ -92,8 +95,7 @@ class Publishing::Impl : public std::enable_shared_from_this<Impl> {
   void check_client_paths(const topology::Topology& picture);
   TopologyPtr update_keys();
   static asio::awaitable<Masters> wanted(Self self, StoreSet::Member member);
-  [[nodiscard]] StreamTargets::Wanted wanted_streams();
-  static asio::awaitable<Masters> with_addresses_of(Self self, std::vector<PublishedMaster> published);
+  static asio::awaitable<Masters> wanted_streams(Self self);
   static asio::awaitable<Masters> publishable(Self self, std::vector<PublishedMaster> published);
   asio::awaitable<Masters> with_addresses(std::vector<PublishedMaster> published);
 
@@ -173,14 +175,15 @@ asio::awaitable<void> Publishing::Impl::announce(const StoreSet::Member& member,
   return KeyRegistry::save_additions(registry_);
 }
 
-kvstore::Result<void> Publishing::Impl::open_streams() {
-  return streams_.open(timer_.get_executor(), settings_.kv, wanted_streams(), may_write_);
+kvstore::Result<void> Publishing::Impl::open_stores() {
+  const auto opened = stores_.open();
+  return opened ? streams_.open(settings_.kv, may_write_) : opened;
 }
 
 void Publishing::Impl::start() {
   stores_.start();
   if (const auto& commands = routing_.stream_commands()) {
-    streams_.add_commands(timer_.get_executor(), commands, keys().prefix(), wanted_streams());
+    streams_.add_commands(commands, keys().prefix());
   }
   streams_.start();
   const auto self = shared_from_this();
@@ -294,25 +297,9 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, S
   co_return masters;
 }
 
-StreamTargets::Wanted Publishing::Impl::wanted_streams() {
-  return [this] {
-    const auto picture = picture_();
-    const auto chosen = settings_.stream_replicas ? settings_.stream_replicas()
-                                                  : std::map<topology::ClusterId, topology::InstanceKey>();
-    std::vector<PublishedMaster> replicas;
-    for (const auto& cluster : picture->clusters()) {
-      const auto replica = chosen.find(cluster.id);
-      if (const auto index = replica == chosen.end() ? std::nullopt : picture->find(replica->second)) {
-        replicas.push_back({cluster.alias, replica->second, picture->node(*index).observation->address});
-      }
-    }
-    return with_addresses_of(shared_from_this(), std::move(replicas));
-  };
-}
-
-asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::with_addresses_of(Self self,
-                                                                               std::vector<PublishedMaster> published) {
-  auto masters = co_await self->with_addresses(std::move(published));
+asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted_streams(Self self) {
+  auto replicas = stream_replicas_in(*self->picture_(), self->settings_);
+  auto masters = co_await self->with_addresses(std::move(replicas));
   co_return masters;
 }
 
@@ -329,12 +316,15 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::publishable(Self se
   co_return masters;
 }
 
-// A list follows the key of its cluster's master, so there is none for an alias that another writer holds.
+// A list follows the key of its cluster's master, so there is none for an alias that another writer holds. A standby
+// has a list without that key.
 ReplicaReconciler::Lists Publishing::Impl::wanted_replicas(const StoreSet::Member& member,
                                                            std::vector<ClusterKey> candidates,
                                                            const topology::Topology& picture) {
   std::erase_if(candidates, [&](const ClusterKey& key) {
-    return !keys().has(member.place, key.alias) || (member.clusters.replicas && !member.clusters.replicas(key.alias));
+    const bool is_own =
+        keys().has(member.place, key.alias) || (key.cluster != nullptr && settings_.is_standby(key.cluster->id));
+    return !is_own || (member.clusters.replicas && !member.clusters.replicas(key.alias));
   });
   auto lists = replicas_to_publish(candidates, picture, replica_health_, addresses_);
   const auto epoch = settings_.epoch();
@@ -429,6 +419,9 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
       calls.push_back(std::move(call));
     }
   }
+  if (!stopped_) {
+    std::ranges::move(streams_.read_statuses(*picture, only), std::back_inserter(calls));
+  }
   const net::GatherLimits<api::StoreStatus> no_limits;
   auto answers = co_await net::gather(tasks_, "reading a store", std::move(calls), no_limits);
   std::vector<api::StoreStatus> stores;
@@ -440,6 +433,9 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
       add_unused_aliases(status, members[at]);
     }
     merge_status(stores, members[at], std::move(status));
+  }
+  for (auto& of_stream : std::span(answers).subspan(members.size())) {
+    stores.push_back(std::move(of_stream).value_or(api::StoreStatus{"stream", "cannot be read; see the log"}));
   }
   for (const auto& kind : stores_.unconfigured()) {
     stores.push_back({.store = kind, .error = unconfigured_store_text(kind)});
@@ -472,9 +468,7 @@ kvstore::Result<std::unique_ptr<Publishing>> Publishing::make(const asio::any_io
                                                               const PublishingSettings& settings, Picture picture,
                                                               MayWrite may_write) {
   auto impl = std::make_shared<Impl>(executor, settings, std::move(picture), std::move(may_write));
-  auto opened = impl->stores().open();
-  opened = opened ? impl->open_streams() : opened;
-  if (!opened) {
+  if (const auto opened = impl->open_stores(); !opened) {
     return opened.error();
   }
   return std::unique_ptr<Publishing>(new Publishing(std::move(impl)));
@@ -505,9 +499,7 @@ void Publishing::stop() {
 }
 
 void Publishing::renew() {
-  auto opened = impl_->stores().open();
-  opened = opened ? impl_->open_streams() : opened;
-  if (!opened) {
+  if (const auto opened = impl_->open_stores(); !opened) {
     log_error("orchestrator goes on with the TLS files it has read before: {}", opened.error().message());
   }
 }
@@ -533,6 +525,7 @@ std::string Publishing::problem_as(api::ServingRole role, const topology::Instan
 std::vector<api::StoreHealth> Publishing::health() const {
   auto stores = health_of(impl_->stores());
   impl_->routing().add_advice(stores);
+  std::ranges::move(impl_->streams().health(), std::back_inserter(stores));
   return stores;
 }
 

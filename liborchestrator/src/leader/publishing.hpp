@@ -54,6 +54,7 @@ struct PublishingSettings {
   topology::ReplicaHealth::ChoiceOf reader_choice{};
   // Supervisor::stream_replicas(). May be empty.
   std::function<std::map<topology::ClusterId, topology::InstanceKey>()> stream_replicas{};
+  std::function<bool(const topology::ClusterId&)> is_standby = [](const auto&) { return false; };
 };
 
 // Confined to one executor. Each store has a kvstore::Reconciler of its own, so that one that fails or hangs delays no

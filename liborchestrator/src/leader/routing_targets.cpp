@@ -134,7 +134,7 @@ RoutingTargets::RoutingTargets(const asio::any_io_executor& executor, const Publ
     store.clusters.masters = [](const auto&) { return true; };
   }
   if (!settings.hooks.publish_stream.empty()) {
-    HookList list{.name = "PublishStreamProcesses", .commands = settings.hooks.publish_stream};
+    HookList list{.name = std::string(CommandTarget::stream_name), .commands = settings.hooks.publish_stream};
     stream_commands_ = make_commands(executor, settings, std::move(list), prefix, may_write);
   }
   // The other targets are compared with the master all the time.

@@ -26,8 +26,7 @@ class RoutingTargets {
   // Takes the origin of the commands' epochs from the state's rows, or returns the command that stores a new one.
   [[nodiscard]] std::vector<state::Command> load(const std::vector<state::KeyValue>& rows,
                                                  const PublishedKeys& keys) const;
-  // Makes the next epochs greater than those of any group that has published earlier. Returns the command that stores
-  // it.
+  // Makes the next epochs greater than those of any earlier group. Returns the command that stores the new origin.
   [[nodiscard]] std::vector<state::Command> renew_epoch_origin() const;
 
   // See topology::SupervisorPorts. Failures are logged.

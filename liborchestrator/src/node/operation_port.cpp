@@ -10,7 +10,7 @@ boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> 
     co_return not_leading();
   }
   if (request.operation == "promote" && mode != api::RunMode::dry_run) {
-    const auto renewed = co_await services->renew_epoch_origin();
+    const auto renewed = co_await services->prepare_promotion(request);
     if (!renewed) {
       co_return not_leading();
     }

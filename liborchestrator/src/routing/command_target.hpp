@@ -22,6 +22,7 @@ namespace orchestrator {
 class CommandTarget final : public kvstore::MemoryStoreOperations, public std::enable_shared_from_this<CommandTarget> {
  public:
   static constexpr std::string_view store_name = "PublishMasterProcesses";
+  static constexpr std::string_view stream_name = "PublishStreamProcesses";
   // The end of the routing error of a command that has not failed.
   static constexpr std::string_view still_running = " have not ended yet";
 
@@ -37,8 +38,7 @@ class CommandTarget final : public kvstore::MemoryStoreOperations, public std::e
   void repeat(const std::vector<kvstore::ClusterMaster>& masters);
   // Makes the commands that have succeeded for this cluster due.
   void repeat_soon(const std::string& alias);
-  // Is added to epochs that are plain log indexes.
-  // The commands of the present masters run again soon, with their new epochs.
+  // The origin is added to epochs that are plain log indexes. The commands run again soon, with their new epochs.
   void set_epoch_origin(std::uint64_t origin);
   // Ends the commands, and starts no more.
   void stop();

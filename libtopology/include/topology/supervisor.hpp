@@ -95,6 +95,8 @@ class Supervisor {
   // With SupervisorPolicy::chooses_stream_replica: the replica to which each cluster's log readers are to be sent.
   // Under Durability::wait, every transaction that they get from it stays in the cluster.
   [[nodiscard]] std::map<ClusterId, InstanceKey> stream_replicas() const;
+  // The cluster replicates from an outside source, and takes no writes until the operation "promote".
+  [[nodiscard]] bool is_standby(const ClusterId& cluster) const;
 
   // Of one cluster, or of all. Errors: the store cannot be read.
   using Readiness = Result<std::vector<ClusterReadiness>>;

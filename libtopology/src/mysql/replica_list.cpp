@@ -45,17 +45,6 @@ Registered read_registered(const ResultSet& rows, const InstanceKey& own) {
   return result;
 }
 
-Hosts read_thread_hosts(const ResultSet& rows, const InstanceKey& own) {
-  Hosts hosts;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (const auto text = rows.row(i).text("HOST"); !text.empty()) {
-      hosts.push_back(host_of_thread(text, own));
-    }
-  }
-  std::ranges::sort(hosts);
-  return hosts;
-}
-
 // Takes the threads of named replicas out of hosts; returns how many named replicas found none by text.
 std::size_t take_out_named(Hosts& hosts, const std::vector<InstanceKey>& named) {
   std::size_t unmatched = 0;
@@ -111,7 +100,7 @@ std::optional<std::vector<InstanceKey>> guess(const Hosts& left_hosts, const std
 
 ReplicaList merge_replicas(const ResultSet& registered, const ResultSet& dump_threads, const InstanceKey& own) {
   auto [named, unnamed_ports] = read_registered(registered, own);
-  auto hosts = read_thread_hosts(dump_threads, own);
+  auto hosts = dump_hosts_of(dump_threads, own);
   const auto unmatched = take_out_named(hosts, named);
   const auto guessed = guess(hosts, unnamed_ports, unmatched, own);
   ReplicaList result;
@@ -135,7 +124,14 @@ std::string host_of_thread(std::string_view text, const InstanceKey& own) {
 }
 
 std::vector<std::string> dump_hosts_of(const ResultSet& dump_threads, const InstanceKey& own) {
-  return read_thread_hosts(dump_threads, own);
+  Hosts hosts;
+  for (std::size_t i = 0; i < dump_threads.size(); ++i) {
+    if (const auto text = dump_threads.row(i).text("HOST"); !text.empty()) {
+      hosts.push_back(host_of_thread(text, own));
+    }
+  }
+  std::ranges::sort(hosts);
+  return hosts;
 }
 
 ReplicaListing listing_of(const ResultSet& registered, const ResultSet& dump_threads, const InstanceKey& own) {
@@ -147,7 +143,7 @@ ReplicaListing listing_of(const ResultSet& registered, const ResultSet& dump_thr
                                 .server_id = row.number<std::uint32_t>("Server_Id").value_or(0),
                                 .server_uuid = std::string(uuid ? *uuid : row.text("Slave_UUID"))});
   }
-  listing.receivers = distinct(read_thread_hosts(dump_threads, own));
+  listing.receivers = distinct(dump_hosts_of(dump_threads, own));
   return listing;
 }
 

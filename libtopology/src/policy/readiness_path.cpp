@@ -92,6 +92,13 @@ void add_targets(Points& points, const std::string& alias, const ReadinessFacts&
       const auto& error = store.is_reachable ? routing->second : store.error;
       errors.push_back(error.starts_with(store.store) ? error : store.store + " (" + error + ")");
     }
+    if (const auto stream = store.stream_errors.find(alias); stream != store.stream_errors.end()) {
+      points.push_back({weakens,
+                        PointKind::stream,
+                        {},
+                        "the stream replica is not published to " + store.store + ": " + stream->second,
+                        "repair the target; kv-status shows its state"});
+    }
     for (const auto& advice : store.advice) {
       if (advice.alias == alias) {
         problems.push_back(store.store + ": " + advice.problem);

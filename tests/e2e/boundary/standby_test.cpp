@@ -61,9 +61,11 @@ struct Site {
 };
 
 void check_standby_recovers(Site& west, Site& east) {
+  west.servers[2].kill();
   west.servers[0].kill();
   REQUIRE(west.dba.sees({"audit-recovery", "west"}, 0, "DeadMaster"));
   REQUIRE(follows(west.servers[1], east.servers[0]));
+  west.servers.start(2);
   REQUIRE(follows(west.servers[2], east.servers[0]));
   CHECK(west.is_closed());
   west.servers.start(0);
@@ -112,7 +114,10 @@ void check_two_sites(sandbox::Flavour flavour) {
   CHECK(west.dba.gets({"remove-source", "west"}, 1, "use promote"));
   CHECK(west.dba.gets(commands[3], 1, "takes writes; make it read-only first"));
   CHECK(west.dba.gets({"promote", "west", "--allow", "second-writer"}, 1, "--accept-data-loss"));
+  const auto epoch = east.published_epoch();
+  CHECK(east.dba.gets({"promote", "east"}, 1, "is no standby"));
   check_standby_recovers(west, east);
+  CHECK(east.published_epoch() < epoch + 100'000);  // a new origin would add the microseconds since the start
 
   change_site(east, west, commands[2], commands[3]);
   active = &west;

@@ -221,6 +221,7 @@ struct StoreHealth {
   std::vector<Advice> advice{};  // about settings of the store that endanger a change of master
   std::function<bool(const std::string& alias)> publishes{};  // whether it gets that cluster's master; empty: all
   std::map<std::string, std::string> routing_errors{};        // why it does not route a cluster's clients, by alias
+  std::map<std::string, std::string> stream_errors{};         // why it lacks a cluster's stream replica, by alias
 };
 
 // What the program that runs a supervisor lacks for any failover, such as a quorum or a hook.
