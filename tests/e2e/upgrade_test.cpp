@@ -170,7 +170,7 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   CAPTURE(said);
   CHECK(contains(said,
                  "the group uses version 4 of the state, this program knows up to version 3; other nodes run "
-                 "orchestrator 0.6.0-next"));
+                 "orchestrator 0.7.0-next"));
   CHECK(e2e::kept_state(group[left].state_file()) == before);
   group.wipe(left);
   const auto said_blank = said_at_its_end(group[left]);
