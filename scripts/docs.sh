@@ -6,9 +6,9 @@ DOCS_WRITERS=(
   'client_reference_page_test:the reference page*'
   'client_wire_test:The reference*'
   'configuration_test:The reference page*'
+  'docs_tables_test:The reference page*'
   'recovery_decisions_test:The reference page*'
   'state_test:The reference page*'
-  'topology_analysis_reference_page_test:The reference page*'
 )
 
 # docs_api: the reference of the public headers. A warning is an error.

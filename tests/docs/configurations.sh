@@ -21,6 +21,6 @@ while IFS= read -r page; do
       exit 1
     fi
   done
-done < <(find "$source_dir/README.md" "$source_dir/docs" -name '*.md')
+done < <(find "$source_dir/README.md" "$source_dir/docs" "$source_dir/examples" -name '*.md')
 echo "$count configurations are good"
 [ "$count" -gt 0 ]

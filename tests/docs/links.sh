@@ -35,7 +35,7 @@ while IFS= read -r page; do
   while IFS='`()' read -r _ name _ file; do
     grep -qsF "$name(" "${page%/*}/$file" || report "$page" "$name in $file"
   done < <(grep -oE '\[`[A-Za-z_:]+`\]\([^)]+\.cpp\)' "$page")
-done < <(find ./README.md ./CHANGELOG.md ./SECURITY.md lib*/README.md docs -name '*.md')
+done < <(find ./README.md ./CHANGELOG.md ./SECURITY.md lib*/README.md docs examples tests -name '*.md')
 
 # The program in a library's README is a copy of an example, which the build compiles.
 # shellcheck disable=SC2016 # the backquotes are Markdown's

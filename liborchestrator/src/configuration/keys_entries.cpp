@@ -1,59 +1,92 @@
 // The lists of entries that change settings for some clusters or servers.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/json.hpp>
+#include <iterator>
 
+#include "configuration/entry_keys.hpp"
 #include "configuration/field.hpp"
 #include "topology/instance_key.hpp"
 
 namespace orchestrator {
 namespace {
 
-constexpr auto cluster_entry_keys = std::to_array<std::string_view>({"Match",
-                                                                     "Protect",
-                                                                     "Durability",
-                                                                     "WriteAloneAfterSeconds",
-                                                                     "AutoRebuild",
-                                                                     "ClientAddresses",
-                                                                     "ClientCheckUser",
-                                                                     "ClientCheckPassword",
-                                                                     "ClientCheckCAFile",
-                                                                     "AutoRejoinDeposedMaster",
-                                                                     "RecoverNonWriteableMaster",
-                                                                     "RestoreSettingsAfterRecovery",
-                                                                     "StreamKeepHours",
-                                                                     "RecoveryPeriodBlockSeconds",
-                                                                     "MasterFailoverPatienceMilliseconds",
-                                                                     "MaxLostTransactions",
-                                                                     "FailMasterPromotionOnLagMinutes",
-                                                                     "PreventCrossDataCenterMasterFailover",
-                                                                     "PreventCrossRegionMasterFailover",
-                                                                     "ReasonableReplicationLagSeconds",
-                                                                     "ReasonableMaintenanceReplicationLagSeconds"});
+constexpr auto own_cluster_keys = std::to_array<EntryKey>({
+    {"Match", "cluster filter; required",
+     "The clusters, written like an element of `RecoverMasterClusterFilters`, such as `alias=shop`."},
+    {"Protect", "`true`, `false` (default)",
+     "Recover the cluster automatically, until `unprotect`. This key counts in every entry that matches."},
+    {"Durability", "`wait`, `lose`; default: not set",
+     "With `wait`, a failover needs proof that no acknowledged commit is lost. With `lose`, the cluster prefers to "
+     "take writes. See [Durability](../explanation/durability.md#choose-a-mode)."},
+    {"WriteAloneAfterSeconds", "0 (default) to 86400",
+     "How long a master without replicas waits before it [commits alone](../explanation/durability.md#writing-alone); "
+     "0 is forever. The same entry must have `wait`."},
+    {"AutoRebuild", "`true`, `\"rewind\"`, `false` (default)",
+     "[Rebuild an old master](rewind.md#automatic-rebuilds) if its extra transactions were never acknowledged. "
+     "`\"rewind\"` never copies data."},
+    {"ClientAddresses", "list of `host:port`",
+     "The addresses at which applications write. The leader [checks](../how-to/route.md#check-the-clients-path) that "
+     "each leads to the master."},
+});
 
-constexpr auto server_entry_keys = std::to_array<std::string_view>({"Match",
-                                                                    "Protect",
-                                                                    "MySQLTopologyUser",
-                                                                    "MySQLTopologyPassword",
-                                                                    "ReplicationUser",
-                                                                    "ReplicationPassword",
-                                                                    "ReplicationCredentialsQuery",
-                                                                    "MySQLTopologyUseMutualTLS",
-                                                                    "MySQLTopologyUseMixedTLS",
-                                                                    "MySQLTopologySSLSkipVerify",
-                                                                    "MySQLTopologySSLCAFile",
-                                                                    "MySQLTopologySSLCertFile",
-                                                                    "MySQLTopologySSLPrivateKeyFile",
-                                                                    "ReplicationLagQuery",
-                                                                    "DetectClusterAliasQuery",
-                                                                    "DetectClusterDomainQuery",
-                                                                    "DetectInstanceAliasQuery",
-                                                                    "DetectPromotionRuleQuery",
-                                                                    "DetectDataCenterQuery",
-                                                                    "DetectRegionQuery",
-                                                                    "DetectPhysicalEnvironmentQuery",
-                                                                    "DetectSemiSyncEnforcedQuery"});
+constexpr auto general_cluster_keys = std::to_array<std::string_view>({
+    "ClientCheckUser",
+    "ClientCheckPassword",
+    "ClientCheckCAFile",
+    "AutoRejoinDeposedMaster",
+    "RecoverNonWriteableMaster",
+    "RestoreSettingsAfterRecovery",
+    "StreamKeepHours",
+    "RecoveryPeriodBlockSeconds",
+    "MasterFailoverPatienceMilliseconds",
+    "MaxLostTransactions",
+    "FailMasterPromotionOnLagMinutes",
+    "PreventCrossDataCenterMasterFailover",
+    "PreventCrossRegionMasterFailover",
+    "ReasonableReplicationLagSeconds",
+    "ReasonableMaintenanceReplicationLagSeconds",
+});
+
+constexpr auto own_server_keys = std::to_array<EntryKey>({
+    {"Match", "regular expression; required", "The servers, by `host:port`."},
+    {"Protect", "object",
+     "Makes the servers one protected cluster. The object has an `Alias`, a list of `Seeds` to discover, and any keys "
+     "of an entry of `Clusters` except `Match`. An entry of `Clusters` that matches the cluster replaces those keys."},
+});
+
+constexpr auto general_server_keys = std::to_array<std::string_view>({
+    "MySQLTopologyUser",
+    "MySQLTopologyPassword",
+    "ReplicationUser",
+    "ReplicationPassword",
+    "ReplicationCredentialsQuery",
+    "MySQLTopologyUseMutualTLS",
+    "MySQLTopologyUseMixedTLS",
+    "MySQLTopologySSLSkipVerify",
+    "MySQLTopologySSLCAFile",
+    "MySQLTopologySSLCertFile",
+    "MySQLTopologySSLPrivateKeyFile",
+    "ReplicationLagQuery",
+    "DetectClusterAliasQuery",
+    "DetectClusterDomainQuery",
+    "DetectInstanceAliasQuery",
+    "DetectPromotionRuleQuery",
+    "DetectDataCenterQuery",
+    "DetectRegionQuery",
+    "DetectPhysicalEnvironmentQuery",
+    "DetectSemiSyncEnforcedQuery",
+});
+
+std::string read_general_key(std::string_view name, const boost::json::value& value, EntryKeys keys,
+                             Overrides& overrides) {
+  std::vector<std::string_view> allowed;
+  std::ranges::transform(keys.own, std::back_inserter(allowed), &EntryKey::name);
+  std::ranges::copy(keys.general, std::back_inserter(allowed));
+  return overrides.read(name, value, allowed);
+}
 
 std::string read_addresses(std::string_view name, const boost::json::value& value, Strings& addresses) {
   const auto problem = Codec<Strings>::read(value, {}, addresses);
@@ -83,7 +116,7 @@ std::string read_member(std::string_view name, const boost::json::value& value, 
     return value == "wait" || value == "lose" ? "" : R"(Durability must be "wait" or "lose")";
   }
   return name == "ClientAddresses" ? read_addresses(name, value, entry.client_addresses)
-                                   : entry.overrides.read(name, value, cluster_entry_keys);
+                                   : read_general_key(name, value, keys_of_cluster_entry(), entry.overrides);
 }
 
 std::string check_entry(const ClusterEntry& entry) {
@@ -117,7 +150,8 @@ std::string read_protection(const boost::json::value& value, ServerEntry& entry)
 }
 
 std::string read_member(std::string_view name, const boost::json::value& value, ServerEntry& entry) {
-  return name == "Protect" ? read_protection(value, entry) : entry.overrides.read(name, value, server_entry_keys);
+  return name == "Protect" ? read_protection(value, entry)
+                           : read_general_key(name, value, keys_of_server_entry(), entry.overrides);
 }
 
 std::string check_entry(const ServerEntry& entry) {
@@ -152,6 +186,14 @@ std::string read_entry(const boost::json::value& value, Entry& entry) {
 }
 
 }  // namespace
+
+EntryKeys keys_of_cluster_entry() {
+  return {own_cluster_keys, general_cluster_keys};
+}
+
+EntryKeys keys_of_server_entry() {
+  return {own_server_keys, general_server_keys};
+}
 
 template <class Entry>
   requires requires(Entry entry) { entry.overrides; }
@@ -190,25 +232,16 @@ struct Codec<std::vector<Entry>> {
 Section key_table::entries_section() {
   static constexpr std::array keys{
       Key{"Clusters", field<&Configuration::recovery, &RecoverySettings::clusters>,
-          "Settings by cluster; the first entry that matches counts. Match is written like an element "
-          "of RecoverMasterClusterFilters. With Protect true, the cluster is recovered automatically until unprotect. "
-          "Durability is wait (a failover needs proof that no "
-          "acknowledged commit is lost) or lose (it prefers a writer). "
-          "Under wait, a master without replicas commits alone after WriteAloneAfterSeconds, if that is set. "
-          "With AutoRebuild true, an old "
-          "master is rebuilt if no client was told of its extra transactions; with rewind, only if that needs no "
-          "copy. ClientAddresses lists where "
-          "applications write; the leader checks that each leads to the master. An entry may also set some general "
-          "keys; see the guide to several clusters."},
+          "Settings by cluster, such as Protect, Durability and AutoRebuild. The first entry whose Match fits the "
+          "cluster counts."},
       Key{"Servers", field<&Configuration::topology, &TopologyConnectionSettings::servers>,
-          "Accounts, TLS and queries by server; the first entry whose Match, a regular expression, is found in "
-          "host:port counts."},
+          "Accounts, TLS and queries by server. The first entry whose Match fits the server counts."},
       Key{"ClientCheckUser", field<&Configuration::client_check, &ClientCheckSettings::user>,
           "Account for the check of ClientAddresses; it needs no privileges."},
       Key{"ClientCheckPassword", field<&Configuration::client_check, &ClientCheckSettings::password>,
-          "Its password; may be ${NAME} or ${file:PATH}."},
+          "Password of that account."},
       Key{"ClientCheckCAFile", field<&Configuration::client_check, &ClientCheckSettings::ca_file>,
-          "Makes that check use TLS, and accept only certificates from these authorities (PEM)."}};
+          "CA file (PEM) for that check, which then uses TLS."}};
   return {"Settings by cluster and by server", keys};
 }
 

@@ -68,7 +68,7 @@ constexpr Key proxysql_keys[] = {
     Key{"ProxySQLAdminUser", field<&Configuration::proxysql, &ProxySqlSettings::user>,
         "A user of admin-admin_credentials; admin works only on the proxy's own host."},
     Key{"ProxySQLAdminPassword", field<&Configuration::proxysql, &ProxySqlSettings::password>,
-        "Its password, ${NAME} or ${file:/path}."},
+        "Password of that user."},
     proxysql<&ProxySqlSettings::use_tls>("ProxySQLAdminUseTLS", "Connect with TLS, and verify the certificate."),
     proxysql<&ProxySqlSettings::writer_hostgroup>(
         "ProxySQLWriterHostgroup", "Hostgroup for the master of the one cluster whose servers are in it; 0 is none."),
@@ -80,9 +80,8 @@ constexpr Key proxysql_keys[] = {
         "Hostgroups by cluster alias; Reader is optional."},
     proxysql<&ProxySqlSettings::ca_file>(
         "ProxySQLAdminCAFile",
-        "Authorities (PEM) that sign the proxies' certificates, whose names are then not checked; the system's when "
-        "empty."),
-    proxysql<&ProxySqlSettings::skip_verify>("ProxySQLAdminSkipVerify", "Take any certificate of a proxy."),
+        "CA file (PEM) for the proxies, whose host names are then not checked; by default the system's."),
+    proxysql<&ProxySqlSettings::skip_verify>("ProxySQLAdminSkipVerify", "Do not verify the proxies' certificates."),
 };
 
 }  // namespace

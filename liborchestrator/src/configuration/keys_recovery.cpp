@@ -48,63 +48,57 @@ using R = RecoverySettings;
 constexpr std::int64_t one_minute = 60'000;  // in milliseconds
 constexpr std::int64_t one_hour = 60 * one_minute;
 constexpr Key recovery_keys[] = {
-    recovery<&R::master_ping_interval>("MasterPingIntervalMilliseconds",
-                                       "How often each master is asked for a sign of life.")
+    recovery<&R::master_ping_interval>("MasterPingIntervalMilliseconds", "Interval between the pings of a master.")
         .range(10, one_minute),
     recovery<&R::master_ping_timeout>("MasterPingTimeoutMilliseconds",
                                       "How long a master may take to answer before it is suspected.")
         .range(10, one_minute),
     recovery<&R::master_failover_patience>(
         "MasterFailoverPatienceMilliseconds",
-        "How long a master has to be gone before it is replaced, for networks and servers that come back by "
-        "themselves; 0 is as soon as it is certain.")
+        "How long a master must be down before it is replaced; 0 replaces it as soon as the failure is certain.")
         .range(0, one_hour),
-    recovery<&R::cluster_master_failover_patience>(
-        "MasterFailoverPatienceMillisecondsByCluster",
-        "The same for the clusters whose name or alias matches; the first match in the order of the file counts.")
+    recovery<&R::cluster_master_failover_patience>("MasterFailoverPatienceMillisecondsByCluster",
+                                                   "The same by cluster name or alias; the first match counts.")
         .range(0, one_hour),
     recovery<&R::max_lost_transactions>(
         "MaxLostTransactions",
-        "How many transactions that were seen on a lost master may be missing in the best replica; with more, only an "
-        "operator can have it promoted."),
+        "How many of a dead master's known transactions the successor may lack in an automatic failover."),
     recovery<&R::reduce_analysis_count>("ReduceReplicationAnalysisCount", "Not needed: the analysis runs in memory.")
         .without_effect(),
     recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes", "How long a detected failure stays active."),
     recovery<&R::recovery_block_minutes>("RecoveryPeriodBlockMinutes",
                                          "RecoveryPeriodBlockSeconds in minutes, used when that key is absent."),
-    recovery<&R::recovery_block>(
-        "RecoveryPeriodBlockSeconds",
-        "Time after a recovery within which the cluster is not recovered again. Unless this key is given, a lossless "
-        "recovery under Durability wait or lose stops blocking when the new master has a semi-sync replica, up to "
-        "three times in an hour."),
-    recovery<&R::ignore_hostname_filters>("RecoveryIgnoreHostnameFilters", "Hosts that are never analysed."),
-    recovery<&R::master_cluster_filters>(
-        "RecoverMasterClusterFilters",
-        "Clusters whose master is recovered: pattern or name, alias, alias=TEXT, alias~=PATTERN, *."),
+    recovery<&R::recovery_block>("RecoveryPeriodBlockSeconds",
+                                 "How long a recovery blocks the next automatic one in its cluster. Unless the key is "
+                                 "set, a lossless recovery under wait or lose usually stops blocking earlier."),
+    recovery<&R::ignore_hostname_filters>("RecoveryIgnoreHostnameFilters", "Hosts that are never analyzed."),
+    recovery<&R::master_cluster_filters>("RecoverMasterClusterFilters",
+                                         "Clusters whose master is recovered automatically. A filter is a name, a "
+                                         "pattern, an alias, alias=TEXT, alias~=PATTERN or *."),
     recovery<&R::intermediate_master_cluster_filters>("RecoverIntermediateMasterClusterFilters",
                                                       "The same for intermediate masters and group members."),
     recovery<&R::prefer_consistency_cluster_filters>(
         "PreferConsistencyClusterFilters",
-        "Clusters in which a silent master is left to an operator while enough semi-sync replicas may still "
-        "acknowledge its writes; written like RecoverMasterClusterFilters."),
+        "Clusters whose silent master is not replaced automatically while it may still commit."),
     recovery<&R::rebuild_save_directory>("RebuildSaveDirectory",
                                          "Where the leader saves the transactions that a rebuild destroys, as binary "
                                          "log files. If it is empty, they are not saved."),
     recovery<&R::stuck_master_cluster_filters>("RecoverStuckMasterClusterFilters",
                                                "Clusters, among those of RecoverMasterClusterFilters, whose master is "
                                                "fenced and replaced when it answers but cannot commit."),
-    recovery<&R::stuck_master_timeout>("RecoverStuckMasterSeconds", "How long commits must have stalled before that.")
+    recovery<&R::stuck_master_timeout>("RecoverStuckMasterSeconds",
+                                       "How long commits must have stalled before the master is replaced.")
         .range(3, 86'400),
     recovery<&R::repair_drift_cluster_filters>("RepairDriftClusterFilters",
-                                               "Clusters in which a writable replica is made read-only and a receiver "
-                                               "that gave up is started; written like RecoverMasterClusterFilters."),
+                                               "Clusters in which writable replicas are made read-only, and receivers "
+                                               "that have stopped retrying are started."),
     recovery<&R::observe_only>(
         "ObserveOnly",
         "For a trial beside another tool: change no server, run no hook and publish nothing. Each "
         "failure is audited with the successor that would have been chosen."),
     recovery<&R::stream_keep>("StreamKeepHours",
-                              "For so long after its rebuild, a server is the last of otherwise equal successors, "
-                              "because readers may need older binary logs."),
+                              "How long a rebuilt server ranks last among equal successors, because readers may need "
+                              "its deleted binary logs."),
     recovery<&R::restore_settings>("RestoreSettingsAfterRecovery",
                                    "Restore the semi-sync settings that a recovery or restart has lowered, and enable "
                                    "the old master's scheduled events on its successor."),
@@ -114,13 +108,13 @@ constexpr Key recovery_keys[] = {
     recovery<&R::recover_non_writeable_master>(
         "RecoverNonWriteableMaster", "Make a read-only master writable: at once after its restart, else after 3 s."),
     recovery<&R::co_master_must_promote_other_co_master>("CoMasterRecoveryMustPromoteOtherCoMaster",
-                                                         "Promote only the other co-master of a dead one."),
+                                                         "Replace a dead co-master only with its partner."),
     recovery<&R::detach_lost_replicas>("DetachLostSlavesAfterMasterFailover",
                                        "Another name of DetachLostReplicasAfterMasterFailover.")
         .same_as("DetachLostReplicasAfterMasterFailover"),
-    recovery<&R::detach_lost_replicas>("DetachLostReplicasAfterMasterFailover",
-                                       "Detach replicas that could not follow the promoted one: they name the "
-                                       "source //HOST, so that they do not follow the old master when it is back."),
+    recovery<&R::detach_lost_replicas>(
+        "DetachLostReplicasAfterMasterFailover",
+        "Set the source of lost replicas to //HOST, so that they do not follow the old master when it returns."),
     recovery<&R::apply_mysql_promotion>("ApplyMySQLPromotionAfterMasterFailover",
                                         "Reset replication and read_only of the promoted server."),
     recovery<&R::prevent_cross_data_center>("PreventCrossDataCenterMasterFailover",
@@ -135,13 +129,13 @@ constexpr Key recovery_keys[] = {
     recovery<&R::detach_replica_master_host>("MasterFailoverDetachReplicaMasterHost",
                                              "Detach the promoted server from its old master."),
     recovery<&R::fail_promotion_on_lag>("FailMasterPromotionOnLagMinutes",
-                                        "Lag at which a promotion is given up; needs ReplicationLagQuery."),
-    recovery<&R::fail_promotion_if_sql_thread_behind>("FailMasterPromotionIfSQLThreadNotUpToDate",
-                                                      "Give up a promotion when relay logs are not all applied "
-                                                      "within five seconds."),
+                                        "Lag above which a replica is not promoted; needs ReplicationLagQuery."),
+    recovery<&R::fail_promotion_if_sql_thread_behind>(
+        "FailMasterPromotionIfSQLThreadNotUpToDate",
+        "Do not promote a replica that needs more than five seconds to apply its relay log."),
     recovery<&R::delay_promotion_if_sql_thread_behind>(
         "DelayMasterPromotionIfSQLThreadNotUpToDate",
-        "Before a promotion, wait for an applier that makes no progress for an hour, not for a minute."),
+        "Wait an hour instead of a minute for an applier that makes no progress."),
     recovery<&R::postpone_replica_recovery_on_lag>("PostponeSlaveRecoveryOnLagMinutes",
                                                    "Another name of PostponeReplicaRecoveryOnLagMinutes.")
         .same_as("PostponeReplicaRecoveryOnLagMinutes")
@@ -154,7 +148,7 @@ constexpr Key recovery_keys[] = {
     recovery<&R::enforce_exact_semi_sync_replicas>("EnforceExactSemiSyncReplicas",
                                                    "Keep exactly as many semi-sync replicas as the master waits for."),
     recovery<&R::recover_locked_semi_sync_master>("RecoverLockedSemiSyncMaster",
-                                                  "Enable semi-sync replicas when a master waits for too few."),
+                                                  "Enable semi-sync on more replicas when a master has too few."),
     recovery<&R::reasonable_locked_semi_sync_master>(
         "ReasonableLockedSemiSyncMasterSeconds",
         "Time a master may wait for acknowledgements; 0 is ReasonableReplicationLagSeconds."),
@@ -163,10 +157,10 @@ constexpr Key recovery_keys[] = {
                                              "new master, if it has no transactions of its own."),
     recovery<&R::max_automatic_recoveries>(
         "MaxAutomaticRecoveries",
-        "How many automatic recoveries may start within MaxAutomaticRecoveriesSeconds; the others wait. 0 is no limit. "
-        "When it is not set, the limit is 20 and counts only failures that rest on the timeouts of one node."),
+        "How many automatic recoveries may start within MaxAutomaticRecoveriesSeconds; 0 is no limit. If not set, the "
+        "limit is 20, and counts only failures whose sole evidence is one node's timeouts."),
     recovery<&R::max_automatic_recoveries_period>("MaxAutomaticRecoveriesSeconds",
-                                                  "The time that MaxAutomaticRecoveries is about.")
+                                                  "The period of MaxAutomaticRecoveries.")
         .range(1, 86'400),
     recovery<&R::expect_failure_analysis_consensus>(
         "ExpectFailureAnalysisConcensus",
@@ -180,14 +174,12 @@ constexpr Key hook(std::string_view name, std::string_view meaning) {
 }
 template <auto M>
 constexpr Key limit(std::string_view name) {
-  return hook<M>(name, "How long each command of that list may take; without this key, HookTimeoutSeconds.");
+  return hook<M>(name, "Timeout of each command of the named list; by default HookTimeoutSeconds.");
 }
 using H = HookSettings;
 constexpr Key hook_section_keys[] = {
     hook<&H::shell>("ProcessesShellCommand", "POSIX shell that runs the commands, such as sh, bash or dash."),
-    hook<&H::timeout>("HookTimeoutSeconds",
-                      "How long each command of the lists below may take, unless the list has a key of its own for "
-                      "that; 0 is no limit."),
+    hook<&H::timeout>("HookTimeoutSeconds", "Default timeout of each hook command; 0 is no limit."),
     hook<&H::on_failure_detection>(
         "OnFailureDetectionProcesses",
         "Run when a failure was detected; a failing one ends the recovery only with FailureDetectionHooksCanVeto."),

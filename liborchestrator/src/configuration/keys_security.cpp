@@ -8,16 +8,15 @@ template <auto M>
 constexpr Field tls = field<&Configuration::api_tls, M>;
 constexpr Key tls_keys[] = {
     Key{"UseSSL", tls<&ApiTlsSettings::use_ssl>, "Serve HTTPS."}.restart(),
-    Key{"UseMutualTLS", tls<&ApiTlsSettings::use_mutual_tls>, "Demand a client certificate."}.restart(),
+    Key{"UseMutualTLS", tls<&ApiTlsSettings::use_mutual_tls>, "Require a client certificate."}.restart(),
     Key{"SSLSkipVerify", tls<&ApiTlsSettings::skip_verify>, "Do not check certificates of other nodes."}.restart(),
     Key{"SSLPrivateKeyFile", tls<&ApiTlsSettings::private_key_file>, "Key of the server's certificate, PEM."}.restart(),
     Key{"SSLCertFile", tls<&ApiTlsSettings::cert_file>,
         "The server's certificate, PEM. The three files are read again when they change."}
         .restart(),
-    Key{"SSLCAFile", tls<&ApiTlsSettings::ca_file>,
-        "Authorities that the certificates of clients and of other nodes are checked against, PEM."}
+    Key{"SSLCAFile", tls<&ApiTlsSettings::ca_file>, "CA file (PEM) for the certificates of clients and other nodes."}
         .restart(),
-    Key{"SSLValidOUs", tls<&ApiTlsSettings::valid_ous>, "Organizational units of client certificates that are let in."}
+    Key{"SSLValidOUs", tls<&ApiTlsSettings::valid_ous>, "Organizational units of the accepted client certificates."}
         .restart(),
 };
 
@@ -28,8 +27,8 @@ constexpr Key authentication_keys[] = {
     Key{"StrictAuthorization", auth<&AuthenticationSettings::strict>,
         "Tags, snapshots and submit-masters-to-kv-stores also need the right to make changes."},
     Key{"AuthenticationMethod", auth<&AuthenticationSettings::method>,
-        "How users are told apart: basic (one account), multi (that account, or readonly with any password), proxy "
-        "(a header set by a proxy), token; oauth is refused."}
+        "basic has one account; multi adds the user readonly with any password; proxy trusts a header; token uses "
+        "access tokens; oauth is refused."}
         .restart(),
     Key{"OAuthClientId", auth<&AuthenticationSettings::oauth_client_id>,
         "OAuth is not supported; use an authenticating proxy."}
@@ -54,8 +53,9 @@ constexpr Key authentication_keys[] = {
     Key{"AuthOperatorGroups", auth<&AuthenticationSettings::operator_groups>,
         "Groups of that header with the role operator; all other users are viewers."},
     Key{"AccessTokenUseExpirySeconds", auth<&AuthenticationSettings::token_use_expiry>,
-        "Time within which a new access token has to be claimed."},
-    Key{"AccessTokenExpiryMinutes", auth<&AuthenticationSettings::token_expiry>, "Life of a claimed access token."},
+        "Time within which a new access token must be redeemed."},
+    Key{"AccessTokenExpiryMinutes", auth<&AuthenticationSettings::token_expiry>,
+        "Lifetime of a redeemed access token."},
 };
 
 }  // namespace

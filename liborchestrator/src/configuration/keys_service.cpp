@@ -9,51 +9,44 @@ constexpr Field general = field<&Configuration::general, M>;
 constexpr Key general_keys[] = {
     Key{"Debug", general<&GeneralSettings::debug>, "Log at debug level, as -debug does."},
     Key{"LogFormat", general<&GeneralSettings::log_format>,
-        "What log lines are written as: text, or json with one object a line. The flag -log-format wins over it."}
+        "Format of the log; json writes one object for each line. -log-format overrides it."}
         .restart(),
     Key{"ExtraConfigDirectories", general<&GeneralSettings::extra_config_directories>,
-        "Directories below which reload-configuration?config=FILE may read a file on top of the usual ones, until the "
-        "next reload. Anyone who can write there can set hooks."},
+        "Directories from which reload-configuration?config=FILE may read. Anyone who can write there can set hooks."},
     Key{"EnableSyslog", general<&GeneralSettings::enable_syslog>, "Log to syslog as well."},
     Key{"AuditLogFile", general<&GeneralSettings::audit_log_file>, "File to which audit lines are appended."},
     Key{"AuditToSyslog", general<&GeneralSettings::audit_to_syslog>, "Write audit lines to syslog."},
     Key{"AuditToBackendDB", general<&GeneralSettings::audit_to_backend_db>,
-        "Keep audit lines in the state, where the API shows them. Without this and the two above they are only "
-        "logged."},
+        "Keep audit entries in the state, where the API shows them."},
     Key{"AuditPurgeDays", general<&GeneralSettings::audit_purge_age>,
         "How long audit entries, detections and recoveries are kept."},
     Key{"PrependMessagesWithOrcIdentity", general<&GeneralSettings::prepend_messages_with_identity>,
-        "What API messages start with: none, FQDN, hostname or custom."},
-    Key{"CustomOrcIdentity", general<&GeneralSettings::custom_identity>,
-        "The text for the value custom of the former."},
+        "Prefix of API messages: none, FQDN, hostname or custom."},
+    Key{"CustomOrcIdentity", general<&GeneralSettings::custom_identity>, "The custom prefix."},
 };
 
 template <auto M>
 constexpr Field http = field<&Configuration::http, M>;
 constexpr Key http_keys[] = {
     Key{"ListenAddress", http<&HttpSettings::listen_address>,
-        "Address to serve HTTP on: \":3000\" for every local address, \"127.0.0.1:3000\", \"[::1]:3000\"."}
+        "Address on which HTTP is served, such as 127.0.0.1:3000 or [::1]:3000."}
         .of_one_node()
         .restart(),
     Key{"ListenSocket", http<&HttpSettings::listen_socket>, "Unix socket to serve HTTP on instead of TCP."}
         .of_one_node()
         .restart(),
     Key{"HTTPAdvertise", http<&HttpSettings::advertise>,
-        "URL, with scheme, host and port only, under which the other nodes and clients reach this one. When empty: "
-        "http (https with UseSSL), "
-        "the host of RaftAdvertise and the port of ListenAddress."}
+        "This node's URL for other nodes and clients, without a path. By default, the host of RaftAdvertise and the "
+        "port of ListenAddress."}
         .of_one_node()
         .restart(),
     Key{"HTTPAllowedHosts", http<&HttpSettings::allowed_hosts>,
         "Host names that requests may use, against DNS rebinding; empty allows all. IP addresses, localhost and this "
         "node's advertised name are always allowed."},
-    Key{"URLPrefix", http<&HttpSettings::url_prefix>,
-        "Path under which everything is served; a slash is put before it and taken from its end."}
-        .restart(),
+    Key{"URLPrefix", http<&HttpSettings::url_prefix>, "Path below which everything is served."}.restart(),
     Key{"StatusEndpoint", http<&HttpSettings::status_endpoint>, "Path of the health check for load balancers."}
         .restart(),
-    Key{"StatusOUVerify", http<&HttpSettings::status_ou_verify>,
-        "Demand a permitted client certificate for the status path too."}
+    Key{"StatusOUVerify", http<&HttpSettings::status_ou_verify>, "Require a client certificate for StatusEndpoint too."}
         .restart(),
     Key{"WebMessage", http<&HttpSettings::web_message>, "Text shown on every web page."},
     Key{"RemoveTextFromHostnameDisplay", http<&HttpSettings::remove_text_from_hostname_display>,
@@ -61,24 +54,21 @@ constexpr Key http_keys[] = {
     Key{"ProblemIgnoreHostnameFilters", http<&HttpSettings::problem_ignore_hostname_filters>,
         "Hosts that are never listed as problems."},
     Key{"StopGraceSeconds", http<&HttpSettings::stop_grace>,
-        "How long a server that is told to stop goes on with requests that it is carrying out; then they are cut off, "
-        "and the log says which. A second signal cuts them off at once."}
+        "How long a stopping node finishes its running requests. A second signal ends the wait."}
         .range(0, 86'400),
     Key{"MetricsByInstance", http<&HttpSettings::metrics_by_instance>,
-        "Give /metrics series of each instance too: whether it is reachable, and how far it lags."},
+        "Export the reachability and lag of each instance."},
 };
 
 template <auto M>
 constexpr Field backend = field<&Configuration::backend, M>;
 constexpr Key backend_keys[] = {
     Key{"BackendDB", backend<&BackendSettings::kind>,
-        "Where the state is kept: sqlite, or mysql for a database of a MySQL or MariaDB server. Without this key it is "
-        "mysql when MySQLOrchestratorHost is set, else sqlite."}
+        "Where the state is kept. The default is mysql if MySQLOrchestratorHost is set."}
         .restart(),
     Key{"SQLite3DataFile", backend<&BackendSettings::sqlite_file>,
-        "File of the state, relative to the working directory; \":memory:\" keeps nothing across a restart. Without "
-        "this "
-        "key it lies in the directory $STATE_DIRECTORY if systemd sets that."}
+        "File of the state, by default in systemd's $STATE_DIRECTORY or the working directory; :memory: keeps nothing "
+        "across a restart."}
         .restart(),
     Key{"SkipOrchestratorDatabaseUpdate", backend<&BackendSettings::skip_database_update>,
         "Not needed: only the server that owns the database changes its tables, and only when their version differs."}
@@ -96,11 +86,9 @@ constexpr Key backend_keys[] = {
         .of_one_node()
         .restart(),
     Key{"MySQLOrchestratorUser", backend<&BackendSettings::user>, "Account for the MySQL state database."}.restart(),
-    Key{"MySQLOrchestratorPassword", backend<&BackendSettings::password>,
-        "Its password; \"${NAME}\" takes it from the environment."}
-        .restart(),
+    Key{"MySQLOrchestratorPassword", backend<&BackendSettings::password>, "Password of that account."}.restart(),
     Key{"MySQLOrchestratorCredentialsConfigFile", backend<&BackendSettings::credentials_file>,
-        "File with user and password in a [client] section; they replace the two keys above."}
+        "Credentials file for that account."}
         .restart(),
     Key{"MySQLOrchestratorMaxPoolConnections", backend<&BackendSettings::max_pool_connections>,
         "Not needed: the state uses one connection, its lease another, and each snapshot one more."}
@@ -112,8 +100,7 @@ constexpr Key backend_keys[] = {
     Key{"MySQLOrchestratorSSLCertFile", backend<&BackendSettings::ssl_cert_file>,
         "Client certificate for the MySQL state database."}
         .restart(),
-    Key{"MySQLOrchestratorSSLCAFile", backend<&BackendSettings::ssl_ca_file>,
-        "Authorities that the MySQL state database's certificate is checked against."}
+    Key{"MySQLOrchestratorSSLCAFile", backend<&BackendSettings::ssl_ca_file>, "CA file for the MySQL state database."}
         .restart(),
     Key{"MySQLOrchestratorSSLSkipVerify", backend<&BackendSettings::ssl_skip_verify>,
         "Do not check the certificate of the MySQL state database."}
@@ -122,7 +109,7 @@ constexpr Key backend_keys[] = {
         "Always connect to the MySQL state database with TLS, and with the client certificate if one is set."}
         .restart(),
     Key{"MySQLOrchestratorReadTimeoutSeconds", backend<&BackendSettings::read_timeout>,
-        "Longest wait for an answer of the MySQL state database."}
+        "Read timeout for the MySQL state database."}
         .restart(),
     Key{"MySQLOrchestratorRejectReadOnly", backend<&BackendSettings::reject_read_only>,
         "Not needed: a connection to a state database that has become read-only is always replaced."}

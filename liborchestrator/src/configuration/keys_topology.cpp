@@ -7,22 +7,22 @@ namespace {
 template <auto M>
 constexpr Field topology = field<&Configuration::topology, M>;
 constexpr Key connection_keys[] = {
-    Key{"MySQLTopologyUser", topology<&TopologyConnectionSettings::user>, "Account on the servers of the topologies."},
-    Key{"MySQLTopologyPassword", topology<&TopologyConnectionSettings::password>,
-        "Its password; \"${NAME}\" takes it from the environment."},
+    Key{"MySQLTopologyUser", topology<&TopologyConnectionSettings::user>,
+        "The topology account, with which orchestrator logs in to the database servers."},
+    Key{"MySQLTopologyPassword", topology<&TopologyConnectionSettings::password>, "Password of that account."},
     Key{"MySQLTopologyCredentialsConfigFile", topology<&TopologyConnectionSettings::credentials_file>,
-        "File with user and password in a [client] section; they replace the two keys above."},
+        "Credentials file for that account."},
     Key{"MySQLTopologySSLPrivateKeyFile", topology<&TopologyConnectionSettings::ssl_private_key_file>,
         "Key of the client certificate, PEM."},
     Key{"MySQLTopologySSLCertFile", topology<&TopologyConnectionSettings::ssl_cert_file>, "Client certificate, PEM."},
     Key{"MySQLTopologySSLCAFile", topology<&TopologyConnectionSettings::ssl_ca_file>,
-        "Authorities that the servers' certificates are checked against, PEM."},
+        "CA file (PEM) for the servers' certificates."},
     Key{"MySQLTopologySSLSkipVerify", topology<&TopologyConnectionSettings::ssl_skip_verify>,
         "Do not check the servers' certificates."},
     Key{"MySQLTopologyUseMutualTLS", topology<&TopologyConnectionSettings::use_mutual_tls>,
         "Always connect with TLS, and with the client certificate if one is set."},
     Key{"MySQLTopologyUseMixedTLS", topology<&TopologyConnectionSettings::use_mixed_tls>,
-        "Connect plainly, and with TLS to the servers and accounts that demand it."},
+        "Use TLS only where the server or the account requires it."},
     Key{"MySQLTopologyMaxAllowedPacket", topology<&TopologyConnectionSettings::max_allowed_packet>,
         "Not needed: the client library takes packets of up to 1 GiB."}
         .range(-1, 1 << 30)
@@ -30,11 +30,10 @@ constexpr Key connection_keys[] = {
     Key{"TLSCacheTTLFactor", topology<&TopologyConnectionSettings::tls_cache_ttl_factor>,
         "Not needed: connections stay open."}
         .without_effect(),
-    Key{"MySQLConnectTimeoutSeconds", topology<&TopologyConnectionSettings::connect_timeout>,
-        "Longest wait for a connection."}
+    Key{"MySQLConnectTimeoutSeconds", topology<&TopologyConnectionSettings::connect_timeout>, "Connection timeout."}
         .range(1, 3600),
     Key{"MySQLDiscoveryReadTimeoutSeconds", topology<&TopologyConnectionSettings::discovery_read_timeout>,
-        "Longest wait for an answer to a probe."}
+        "Read timeout of a probe."}
         .range(1, 3600),
     Key{"MySQLTopologyReadTimeoutSeconds", topology<&TopologyConnectionSettings::read_timeout>,
         "Not needed: each statement of an operation has its own limit."}
@@ -49,16 +48,16 @@ template <auto M>
 constexpr Field discovery = field<&Configuration::discovery, M>;
 constexpr Key discovery_keys[] = {
     Key{"InstancePollSeconds", discovery<&DiscoverySettings::poll_interval>,
-        "Time between two probes of an instance. The former default was 5."}
+        "Interval between the probes of an instance."}
         .range(1, 86400),
     Key{"DeadInstancePollSecondsMultiplyFactor", discovery<&DiscoverySettings::dead_poll_multiply_factor>,
-        "By how much the interval grows with each failed probe; 1 keeps it."}
+        "Factor by which the interval grows after each failed probe."}
         .range(1, 1000),
     Key{"DeadInstancePollSecondsMax", discovery<&DiscoverySettings::dead_poll_max>,
         "Longest interval between probes of an instance that does not answer."}
         .range(1, 86400),
     Key{"DeadInstanceDiscoveryMaxConcurrency", discovery<&DiscoverySettings::dead_max_concurrency>,
-        "Probes of dead instances at once; 0 is 100. They never delay others here."},
+        "Maximum concurrent probes of dead instances; 0 means 100."},
     Key{"DeadInstanceDiscoveryLogsEnabled", discovery<&DiscoverySettings::dead_logs_enabled>,
         "Not needed: each change of an instance's state is logged."}
         .without_effect(),
@@ -75,17 +74,16 @@ constexpr Key discovery_keys[] = {
         "Not needed: changes are written as they occur."}
         .without_effect(),
     Key{"SkipMaxScaleCheck", discovery<&DiscoverySettings::skip_maxscale_check>,
-        "Ask only those for being a MaxScale binlog server that greet as one; false asks each instance when "
-        "connecting."},
+        "Check for a MaxScale binlog server only if the handshake identifies one."},
     Key{"DiscoverByShowSlaveHosts", discovery<&DiscoverySettings::by_show_replica_hosts>,
-        "Find replicas through SHOW REPLICAS (SHOW SLAVE HOSTS) as well as through the process list. The former "
-        "default was false."},
+        "Find replicas with SHOW REPLICAS as well as in the process list."},
     Key{"UnseenInstanceForgetHours", discovery<&DiscoverySettings::unseen_forget>,
         "Age at which an instance that was not seen is forgotten."}
         .range(1, 876600),
     Key{"SnapshotTopologiesIntervalHours", discovery<&DiscoverySettings::snapshot_interval>,
-        "Time between two kept copies of the topologies; 0 is never."},
-    Key{"DiscoveryMaxConcurrency", discovery<&DiscoverySettings::max_concurrency>, "Probes at once."}.range(1, 100000),
+        "Interval between stored snapshots of the topologies; 0 disables them."},
+    Key{"DiscoveryMaxConcurrency", discovery<&DiscoverySettings::max_concurrency>, "Maximum concurrent probes."}.range(
+        1, 100000),
     Key{"DiscoveryQueueCapacity", discovery<&DiscoverySettings::queue_capacity>,
         "Not needed: each instance has its own poll loop."}
         .without_effect(),
@@ -121,9 +119,9 @@ template <auto M>
 constexpr Field hostnames = field<&Configuration::hostnames, M>;
 constexpr Key hostname_keys[] = {
     Key{"HostnameResolveMethod", hostnames<&HostnameSettings::method>,
-        "What a host name is turned into: none and default keep it, cname its canonical name, ip its address."},
+        "none and default keep a host name, cname uses its canonical name, and ip its address."},
     Key{"MySQLHostnameResolveMethod", hostnames<&HostnameSettings::mysql_method>,
-        "Which name a server gives itself is believed."},
+        "The variable that gives a server's own name."},
     Key{"SkipBinlogServerUnresolveCheck", hostnames<&HostnameSettings::skip_binlog_server_unresolve_check>,
         "Not needed: binlog servers are not supported."}
         .without_effect(),
@@ -142,14 +140,13 @@ constexpr Key attribute_keys[] = {
         "Query that gives the replication lag in seconds, from a heartbeat table for example."},
     Key{"ReplicationUser", attributes<&AttributeSettings::replication_user>,
         "Replication account for a server that has none, such as the old master after a switchover."},
-    Key{"ReplicationPassword", attributes<&AttributeSettings::replication_password>,
-        "Its password; \"${NAME}\" takes it from the environment."},
+    Key{"ReplicationPassword", attributes<&AttributeSettings::replication_password>, "Password of that account."},
     Key{"ReplicationCredentialsQuery", attributes<&AttributeSettings::replication_credentials_query>,
         "Query that gives user and password of replication, and optionally CA, certificate and key; preferred to "
         "ReplicationUser."},
     Key{"ClusterNameToAlias", attributes<&AttributeSettings::cluster_name_to_alias>,
-        "Alias of the clusters whose name matches; the first match in the order of the file counts. May be a list of "
-        "such objects, for tools that sort keys."},
+        "Aliases by cluster name; the first match counts. A list of such objects keeps its order in tools that sort "
+        "keys."},
     Key{"DetectClusterAliasQuery", attributes<&AttributeSettings::cluster_alias_query>,
         "Query that gives the cluster's alias, run on its master."},
     Key{"DetectClusterDomainQuery", attributes<&AttributeSettings::cluster_domain_query>,

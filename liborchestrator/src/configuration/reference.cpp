@@ -2,7 +2,12 @@
 #include "configuration/reference.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <utility>
+#include <vector>
+
+#include "configuration/entry_keys.hpp"
 #include "configuration/key.hpp"
 
 namespace orchestrator {
@@ -10,40 +15,25 @@ namespace {
 
 constexpr std::string_view introduction = R"(# Configuration
 
-<!-- Made from the table of keys in liborchestrator/src/configuration; a test tells how to make it again. -->
+<!-- ./dev docs generates this page from liborchestrator/src/configuration. -->
 
-The server reads one JSON object from the file given with `-config FILE` or `ORCHESTRATOR_CONFIG_FILE`, which has to
-exist. Without either it
-reads `/etc/orchestrator.conf.json`, `conf/orchestrator.conf.json` and `orchestrator.conf.json`, each on top of the
-former, and skips those that do not exist; with none of them it runs on the defaults.
+A node reads one JSON object of at most 1 MiB from the file in `-config FILE` or `ORCHESTRATOR_CONFIG_FILE`. Without
+either, it reads those of `/etc/orchestrator.conf.json`, `conf/orchestrator.conf.json` and `orchestrator.conf.json` that
+exist; a later file overrides an earlier one. Most deployments need only the keys that
+[`orchestrator setup`](../how-to/protect.md) writes.
 
-- Names match without case. An unknown name is a warning that says which known one is nearest; a wrong type or a value
-  out of range is an error with file, line and column, and all errors are shown at once. `null` is the default. A file
-  has at most 1 MiB.
-- Of a name that comes again the last value counts, with a warning that says which that is. Comments are members whose
-  name begins with no letter (`"#"`, `"_comment"`) or has *comment* in it; they may come as often as you like.
-- A password or token whose whole value is `${NAME}` is taken from the environment, and one whose whole value is
-  `${file:/path}` from that file, without its final line break. A missing variable or file is an error. Unless the key is
-  marked *restart*, the file is read again every second.
-- A credentials file has the form of a MySQL option file: `user` and `password` in a `[client]` section. What it has
-  replaces the keys of the configuration file; what it lacks leaves them alone.
-- Regular expressions have the RE2 syntax, that of the Go program, and match anywhere in the text unless anchored.
-- SIGHUP and `/api/reload-configuration` read the same files again, from the defaults and not on top of the running
-  values: a key taken out of a file goes back to its default, as after a restart. Keys marked *restart* keep their
-  value until then, with a warning. After an error everything stays as it was.
-- A reload also reads again what the keys name: credentials files, and the TLS files (certificates, keys, authorities)
-  of connections to the topology's servers and to Consul, also where the key itself is marked *restart*. Connections to
-  the servers are reopened at once; what Consul's agent is asked goes over a new connection. A Consul TLS file that
-  cannot be used is named in the log, and the one read before stays in use.
-
-Most deployments need only the keys that [`orchestrator setup`](../how-to/protect.md) writes:
-
-| For | Keys |
-|---|---|
-| Accounts | `MySQLTopologyUser`, `MySQLTopologyPassword`, `ReplicationUser`, `ReplicationPassword` |
-| Clusters | `Clusters`, `DiscoverySeeds`, `ClusterNameToAlias` |
-| Rebuilds | `RebuildProcesses`, `RebuildCheckProcesses`, `RebuildSaveDirectory` |
-| A group | `RaftEnabled`, `RaftNodes`, `RaftBind`, `RaftDataDir`, `HTTPAdvertise`, and the keys for TLS and authentication |
+- The general keys are not case-sensitive, but those that exist only in [entries](#entries-of-clusters) are.
+- An unknown key is a warning, and an invalid value is an error. `null` selects the default. If a key is repeated, the
+  last value counts.
+- A key that does not begin with a letter, such as `"#"`, or that contains *comment*, is a comment.
+- A secret can be `${NAME}`, an environment variable, or `${file:/path}`, a file's content without its final line break.
+  Unless the key needs a restart, the file is read again every second.
+- A credentials file is a MySQL option file. Its `user` and `password` in `[client]` override the configuration.
+- Regular expressions have the RE2 syntax, and match anywhere in the text unless anchored.
+- A reload, by SIGHUP or `orchestrator-client reload`, gives the same values as a restart, so a removed key returns to
+  its default. After an error, nothing changes. **Keys marked † need a restart.**
+- A reload also reads the credentials files again, and the TLS files for the database servers and Consul. The
+  connections to them are reopened.
 )";
 
 std::string escape_cell(std::string_view text) {
@@ -64,43 +54,60 @@ std::string type_of(const Key& key) {
   return std::string(key.field.type);
 }
 
-std::string row_of(const Key& key) {
+// The cells that follow the key's name.
+std::string cells_of(const Key& key) {
   static const Configuration defaults;
   std::string value;
   key.field.print(defaults, value);
-  return fmt::format("| {} | {} | `{}` | {} | {} |\n", key.name, escape_cell(type_of(key)), escape_cell(value),
-                     key.reload == Reload::live ? "reload" : "restart", escape_cell(key.meaning));
+  return fmt::format("{} | `{}` | {}", escape_cell(type_of(key)), escape_cell(value), escape_cell(key.meaning));
+}
+
+// Consecutive keys that differ only in their names share a row.
+std::string general_rows(const Section& section) {
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (const Key& key : section.keys) {
+    if (key.effect == Effect::none) continue;
+    const auto name = fmt::format("{}{}", key.name, key.reload == Reload::restart ? "†" : "");
+    if (auto cells = cells_of(key); rows.empty() || rows.back().second != cells) {
+      rows.emplace_back(name, std::move(cells));
+    } else {
+      rows.back().first += ", " + name;
+    }
+  }
+  std::string text;
+  for (const auto& [names, cells] : rows) text += fmt::format("| {} | {} |\n", names, cells);
+  return text;
+}
+
+std::string entry_section(std::string_view list, EntryKeys keys, std::string_view rule) {
+  auto text = fmt::format("\n### Entries of {}\n\n| Key | Values | Meaning |\n|---|---|---|\n", list);
+  for (const auto& key : keys.own) text += fmt::format("| {} | {} | {} |\n", key.name, key.values, key.meaning);
+  return text + fmt::format("\nAn entry can also override these general keys: `{}`.\n\n{} Any other key is an error.\n",
+                            fmt::join(keys.general, "`, `"), rule);
 }
 
 }  // namespace
 
 std::string configuration_reference() {
   std::string page(introduction);
-  std::string without_effect;
+  std::vector<std::string_view> without_effect;
   for (const Section& section : configuration_sections()) {
-    std::string rows;
     for (const Key& key : section.keys) {
-      if (key.effect == Effect::none) {
-        without_effect += fmt::format("| {} | {} |\n", key.name, escape_cell(key.meaning));
-      } else {
-        rows += row_of(key);
-      }
+      if (key.effect == Effect::none) without_effect.push_back(key.name);
     }
-    if (rows.empty()) continue;
-    page += fmt::format("\n## {}\n\n| Key | Type | Default | Changed by | Meaning |\n|---|---|---|---|---|\n{}",
-                        section.title, rows);
+    if (const auto rows = general_rows(section); !rows.empty()) {
+      page += fmt::format("\n## {}\n\n| Key | Type | Default | Meaning |\n|---|---|---|---|\n{}", section.title, rows);
+    }
+    if (section.title == key_table::entries_section().title) {
+      page += entry_section("Clusters", keys_of_cluster_entry(),
+                            "Here, `ReasonableReplicationLagSeconds` affects only the cluster's health.");
+      page += entry_section("Servers", keys_of_server_entry(), "A user needs its password in the same entry.");
+    }
   }
-  page +=
-      "\n## Keys without effect\n\nThese keys of the Go program are accepted, and listed at start.\n\n"
-      "| Key | Meaning |\n|---|---|\n" +
-      without_effect;
-  page += "\n## Names that no longer exist\n\nAccepted with a warning, and ignored:";
-  const char* separator = " ";
-  for (const auto name : deprecated_keys()) {
-    page += fmt::format("{}`{}`", separator, name);
-    separator = ", ";
-  }
-  return page + ".\n";
+  return page + fmt::format(
+                    "\n## Keys without effect\n\nThese keys of the Go program are accepted, and listed in the log at "
+                    "startup: `{}`.\n\nThese older keys are ignored with a warning: `{}`.\n",
+                    fmt::join(without_effect, "`, `"), fmt::join(deprecated_keys(), "`, `"));
 }
 
 }  // namespace orchestrator

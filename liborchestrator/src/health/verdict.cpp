@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "health/problem_codes.hpp"
 #include "health/steps.hpp"
 
 namespace orchestrator::api {
@@ -121,7 +122,7 @@ class HealthAssessment {
     }
     if (protection == Protection::lost) {
       const auto cause = fault == points.end() ? Point{.problem = "it has not been seen ready since then"} : *fault;
-      add({Aspect::protection, Level::critical, "protection-lost", cause.instance,
+      add({Aspect::protection, Level::critical, std::string(problem_code::protection_lost.name), cause.instance,
            "automatic failover is lost: " + cause.problem,
            make_remedy(cause.remedy.empty() ? see("failover-readiness") : remedy_of(cause),
                        "; to accept the loss, run: ",
@@ -205,7 +206,7 @@ class HealthAssessment {
     if (verdict_.durability == HealthVerdict::Durability::degraded && !facts_.is_replaced) {
       add({Aspect::durability,
            Level::warning,
-           "semi-sync-degraded",
+           std::string(problem_code::semi_sync_degraded.name),
            master_.key(),
            "too few replicas acknowledge its commits, so a failover may lose transactions",
            {"start the semi-sync replicas, or add one with enable-semi-sync-replica"}});
@@ -222,7 +223,7 @@ class HealthAssessment {
         answer = endpoint.is_known || answer == Answer::no ? Answer::no : Answer::unknown;
         add({Aspect::endpoints,
              Level::critical,
-             endpoint.is_known ? "endpoint-wrong" : "endpoint-unknown",
+             std::string(endpoint.is_known ? problem_code::endpoint_wrong.name : problem_code::endpoint_unknown.name),
              {},
              endpoint.error.starts_with(endpoint.store) ? endpoint.error : endpoint.store + ": " + endpoint.error,
              endpoint.remedy.empty() ? see("kv-status") : Remedy{endpoint.remedy}});
@@ -255,7 +256,7 @@ class HealthAssessment {
   void add_members() {
     for (const auto& member : verdict_.readiness.members) {
       HealthProblem problem{.aspect = Aspect::replication,
-                            .code = "instance",
+                            .code = std::string(problem_code::instance.name),
                             .instance = member.key,
                             .problem = "it " + member.problem,
                             .remedy = {member.remedy, member.actions},
@@ -263,7 +264,7 @@ class HealthAssessment {
       if (member.problem.empty() && member.state == Member::State::drained) {
         const Action undrain{"undrain", member.key};
         problem.severity = Level::notice;
-        problem.code = "drained";
+        problem.code = problem_code::drained.name;
         problem.problem = "it is drained";
         problem.remedy = make_remedy("use ", mention(undrain), " when the work is done");
         problem.hold = {topology::supervisor::Hold::Kind::drain, member.key.to_string() + " is drained", undrain};

@@ -3,6 +3,7 @@
 
 #include <cmath>
 
+#include "health/problem_codes.hpp"
 #include "health/steps.hpp"
 #include "topology/durability.hpp"
 
@@ -45,7 +46,7 @@ class WriteAssessment {
     judge_master();
     for (const auto* former : facts_.former_masters) {
       if (is_writable(*former) && former != &master_ && !is_outdated(*former)) {
-        add({Aspect::fencing, Level::critical, "former-master", former->key(),
+        add({Aspect::fencing, Level::critical, std::string(problem_code::former_master.name), former->key(),
              "it is an old master and is writable, so clients may write to two masters",
              make_remedy(Action{"set-read-only", former->key()})});
       }
@@ -89,7 +90,8 @@ class WriteAssessment {
     const auto* const finding = found == facts_.findings.end() ? nullptr : *found;
     const auto code = finding == nullptr ? Code::no_problem : finding->code;
     if (awaits_probe(master_) && !(finding != nullptr && is_shown_by_pings(finding->facts))) {
-      add({Aspect::writes, Level::notice, "not-probed", master_.key(), "it has not been probed yet"});
+      add({Aspect::writes, Level::notice, std::string(problem_code::not_probed.name), master_.key(),
+           "it has not been probed yet"});
     } else if (finding == nullptr ? seems_dead() : finding->facts.reachability == topology::Reachability::lost) {
       const auto name = topology::to_string(code == Code::no_problem ? Code::dead_master : code);
       may_wait_alone() ? add_outage(name, "its master is down, or waits for a semi-sync replica",
@@ -112,13 +114,14 @@ class WriteAssessment {
     } else if (!answers(master_)) {
       judge_unreadable_master();
     } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {
-      add_outage("read-only-master", "its master is read-only, and " + lost->problem, remedy_of(*lost));
+      add_outage(problem_code::read_only_master.name, "its master is read-only, and " + lost->problem,
+                 remedy_of(*lost));
     } else if (const auto* standby = find(Point::Kind::standby);
                standby != nullptr && standby->severity == Point::Severity::note && master_.instance()->read_only) {
       verdict_.takes_writes = Answer::no;
       add({Aspect::writes, Level::notice, std::string(to_string(standby->kind)), master_.key(), standby->problem});
     } else if (master_.instance()->read_only) {
-      add_outage("read-only-master", "its master is read-only", read_only_remedy());
+      add_outage(problem_code::read_only_master.name, "its master is read-only", read_only_remedy());
     } else {
       judge_writable_master();
     }

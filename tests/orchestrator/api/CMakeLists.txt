@@ -13,8 +13,5 @@ orchestrator_add_test(api_routes_test LABELS unit
     routes_tag_test.cpp simple_duration_test.cpp tag_expression_test.cpp
   DEPENDS orchestrator_api)
 orchestrator_add_test(api_probe_routes_test LABELS unit SOURCES probe_routes_test.cpp DEPENDS orchestrator_api)
-orchestrator_add_test(api_reference_page_test LABELS docs SOURCES reference_page_test.cpp DEPENDS orchestrator_api)
-target_compile_definitions(api_reference_page_test PRIVATE
-  ORCHESTRATOR_HTTP_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/http-api.md")
 orchestrator_add_test(api_health_test LABELS unit SOURCES health_verdict_test.cpp DEPENDS orchestrator_api)
 target_include_directories(api_health_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")

@@ -11,11 +11,6 @@ orchestrator_add_test(topology_analysis_test LABELS unit DEPENDS topology::core 
   structure_warnings_test.cpp)
 target_include_directories(topology_analysis_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology")
 
-orchestrator_add_test(topology_analysis_reference_page_test LABELS docs DEPENDS topology::core
-  SOURCES reference_page_test.cpp)
-target_compile_definitions(topology_analysis_reference_page_test PRIVATE
-  REFERENCE_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/analysis-codes.md")
-
 orchestrator_add_test(topology_error_number_test LABELS integration DEPENDS topology::mysql sandbox TIMEOUT 120
   SOURCES error_number_test.cpp)
 target_include_directories(topology_error_number_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql")

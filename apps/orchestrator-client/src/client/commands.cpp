@@ -126,7 +126,7 @@ constexpr std::array table{
   Command{"ack-cluster-recoveries", recovery, Effect::changes, "ack-recovery/cluster/{cluster}?comment={reason}", Output::details_line, "", "Acknowledge the recoveries of a cluster"},
   Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "Declare the present errant transactions of a replica harmless, which ends the warning"},
   Command{"protect", recovery, Effect::changes, "protect/{cluster}?owner={owner}{&protection}", Output::message, "", "Recover a cluster automatically, whatever the configuration says"},
-  Command{"unprotect", recovery, Effect::changes, "unprotect/{cluster}", Output::message, "", "Undo protect, so that the configuration decides again"},
+  Command{"unprotect", recovery, Effect::changes, "unprotect/{cluster}", Output::message, "", "End protect and override Protect; only RecoverMasterClusterFilters still applies"},
   Command{"pause", recovery, Effect::changes, "pause/{cluster}?owner={owner}&reason={reason}{&duration}", Output::message, "", "Suspend the automatic recoveries and repairs of a cluster (default: 1h)"},
   Command{"resume", recovery, Effect::changes, "resume/{cluster}", Output::message, "", "End the pause of a cluster"},
   Command{"ack-lost-protection", recovery, Effect::changes, "ack-lost-protection/{cluster}?comment={reason}", Output::message, "", "Accept that a cluster has lost automatic failover, which ends the alert"},
