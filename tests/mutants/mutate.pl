@@ -98,7 +98,7 @@ for my $mutant (@mutants) {
 }
 print scalar(@mutants), " mutants, $wrong that do not fit the source\n";
 if ($mode eq '--check') {
-  my $strays = check_page("$root/docs/develop/raft-cases.md");
+  my $strays = check_page("$root/tests/consensus/raft-cases.md");
   exit($wrong || $strays ? 1 : 0);
 }
 die "the table has to be brought up to date first\n" if $wrong;

@@ -21,7 +21,7 @@ namespace orchestrator {
 [[nodiscard]] std::filesystem::path control_socket();
 
 // Answers what needs no other authority than to be this user on this machine (or root): the file's rights see to it.
-// Confined to the executor; the services outlive it. See decision 0017.
+// Confined to the executor; the services outlive it. The first token must be made here, since no token can ask for it.
 class LocalAccess {
  public:
   // Errors name the path. One that cannot listen does not answer, which is no reason not to serve.

@@ -1,5 +1,5 @@
 # Scripted groups of cores: a deterministic network and disks that the script steps by hand; one test for each case of
-# docs/develop/raft-cases.md that can be told this way.
+# tests/consensus/raft-cases.md that can be told this way.
 add_library(consensus_scripted_disk STATIC disk.cpp)
 orchestrator_configure_test_target(consensus_scripted_disk)
 target_include_directories(consensus_scripted_disk PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")

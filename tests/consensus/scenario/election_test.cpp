@@ -1,4 +1,4 @@
-// Terms, votes and campaigns: the cases of docs/develop/raft-cases.md about who may lead.
+// Terms, votes and campaigns: the cases of tests/consensus/raft-cases.md about who may lead.
 #include <algorithm>
 #include <chrono>
 

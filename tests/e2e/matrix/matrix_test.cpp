@@ -1,4 +1,4 @@
-// Crosses states with actions on real servers; docs/develop/contribute.md says how to select cells.
+// Crosses states with actions on real servers; README.md says how to select cells.
 #include <algorithm>
 #include <cstdio>
 #include <fstream>

@@ -1,4 +1,4 @@
-// The recommended deployment loses no acknowledged commit, and writes come back; see docs/develop/contribute.md.
+// The recommended deployment loses no acknowledged commit, and writes come back; see README.md.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
