@@ -11,6 +11,7 @@ target_sources(topology_discovery PRIVATE
   master_watch.cpp
   ping_history.cpp
   receiver_restart.cpp
+  refusal_check.cpp
   replica_memory.cpp
   replica_watch.cpp
   verdict.cpp)

@@ -7,12 +7,12 @@
 
 #include "core/error_numbers.hpp"
 #include "core/pause.hpp"
+#include "detection/refusal_check.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/events.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "supervisor/fence/evidence.hpp"
 #include "supervisor/fence/fence_list.hpp"
-#include "supervisor/fence/refusal_check.hpp"
 #include "supervisor/fence/rejoin_options.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/lease.hpp"

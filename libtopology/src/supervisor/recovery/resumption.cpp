@@ -6,8 +6,8 @@
 #include <boost/asio/this_coro.hpp>
 #include <utility>
 
+#include "detection/refusal_check.hpp"
 #include "policy/contenders.hpp"
-#include "supervisor/fence/refusal_check.hpp"
 #include "topology/cluster_info.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/recovery/journal.hpp"

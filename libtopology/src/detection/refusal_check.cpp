@@ -1,5 +1,5 @@
 // Tests with plain TCP connections whether a port is closed.
-#include "supervisor/fence/refusal_check.hpp"
+#include "detection/refusal_check.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -11,7 +11,7 @@
 
 #include "net/resolve.hpp"
 
-namespace topology::supervisor {
+namespace topology {
 
 namespace asio = boost::asio;
 
@@ -38,4 +38,4 @@ asio::awaitable<bool> refuses_connections(InstanceKey server, std::chrono::stead
   co_return !resolved.endpoints.empty();
 }
 
-}  // namespace topology::supervisor
+}  // namespace topology

@@ -6,7 +6,7 @@
 
 #include "topology/instance_key.hpp"
 
-namespace topology::supervisor {
+namespace topology {
 
 // Whether every address of the server answers a TCP connection with ECONNREFUSED. The client library reports a refusal
 // and a missing route with the same error number. Call it only after a login has failed to connect: a server counts a
@@ -14,4 +14,4 @@ namespace topology::supervisor {
 [[nodiscard]] boost::asio::awaitable<bool> refuses_connections(InstanceKey server,
                                                                std::chrono::steady_clock::time_point deadline);
 
-}  // namespace topology::supervisor
+}  // namespace topology
