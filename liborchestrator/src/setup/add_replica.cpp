@@ -175,7 +175,10 @@ class AddReplica final : public Plan::Work {
   Result<void> scan_cluster() {
     auto done = cluster.scan(master_);
     if (done && !cluster.names_of(cluster.master().key).contains(master_)) {
-      return failure("{} is no longer the master; try again", master_.to_string());
+      return failure(
+          "{0} replicates from {1}. If that server is outside the cluster, add --source {1}; otherwise the master has "
+          "changed, so try again",
+          master_.to_string(), cluster.master().key.to_string());
     }
     return done;
   }

@@ -5,6 +5,7 @@ orchestrator_add_test(e2e_routine_test LABELS e2e
 target_compile_definitions(e2e_routine_test PRIVATE MANUAL="${PROJECT_SOURCE_DIR}/docs/how-to")
 orchestrator_add_test(e2e_setup_test LABELS e2e SOURCES add_replica_test.cpp installation_test.cpp setup_test.cpp
   DEPENDS failover_harness orchestrator_provisioning test_support TIMEOUT 480)
+target_compile_definitions(e2e_setup_test PRIVATE MANUAL="${PROJECT_SOURCE_DIR}/docs/how-to")
 orchestrator_add_long_test(e2e_long_setup env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2 $<TARGET_FILE:e2e_setup_test> "[mysql]")
 orchestrator_add_test(e2e_fleet_test LABELS e2e SOURCES fleet_test.cpp
   DEPENDS failover_harness orchestrator_provisioning test_support TIMEOUT 300)

@@ -1,6 +1,8 @@
 // `orchestrator add-replica` for an empty server, and for one with a backup.
+#include <boost/json.hpp>
 #include <future>
 
+#include "boundary/boundary.hpp"
 #include "fencing/local_copy.hpp"
 #include "orchestrator/setup.hpp"
 #include "routine/newcomer.hpp"
@@ -106,6 +108,32 @@ void check_restored_server(sandbox::Flavour flavour) {
   CHECK_FALSE(user.spare.query("SHOW TABLES FROM app LIKE 'later'").empty());
 }
 
+// CLONE also copies the master's channels.
+void check_master_with_source(sandbox::Flavour flavour) {
+  GrowingCluster user(flavour);
+  const e2e::Network network(4, e2e::Network::Use::loopback);
+  e2e::DatabaseCluster legacy(network, {.alias = "legacy",
+                                        .flavour = flavour,
+                                        .servers = 1,
+                                        .first_host = 3,
+                                        .settings = {user.is_mysql ? "binlog_format=ROW" : "gtid_domain_id=5"}});
+  auto& source = legacy[0];
+  const auto configuration = boost::json::parse(e2e::file_text(user.installed));
+  const auto setting = [&](const char* key) { return std::string(configuration.at(key).as_string()); };
+  source.execute("CREATE USER " + setting("ReplicationUser") + " IDENTIFIED BY '" + setting("ReplicationPassword") +
+                 "'");
+  source.execute("GRANT REPLICATION SLAVE ON *.* TO " + setting("ReplicationUser"));
+  e2e::boundary::forget_history(legacy);
+  REQUIRE(user.shows("set-source shop " + source.endpoint(), "replicates from"));
+  const e2e::Client feeder([&] { return source.endpoint(); });
+  user.spare.execute("DROP DATABASE app");
+  CHECK_THAT(user.add({"--apply"}), Contains("add --source"));
+  REQUIRE_THAT(user.add({"--source", source.endpoint(), "--apply"}), Contains("is a replica of shop"));
+  CHECK(e2e::boundary::follows(user.spare, source));
+  CHECK(support::wait_until([&] { return e2e::boundary::count_channels(user.spare) == 1; }, patience));
+  CHECK(user.shows("status shop", "semi-sync  yes"));
+}
+
 void check_call_of_control(sandbox::Flavour flavour) {
   GrowingCluster user(flavour);
   orchestrator::ReplicaOptions options;
@@ -166,4 +194,12 @@ TEST_CASE("add-replica attaches a MariaDB backup at the stated position") {
 
 TEST_CASE("add-replica attaches a MySQL backup at the stated position", "[.][mysql]") {
   check_restored_server(sandbox::Flavour::mysql);
+}
+
+TEST_CASE("add-replica copies a MariaDB master that has an outside source") {
+  check_master_with_source(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("add-replica copies a MySQL master that has an outside source", "[.][mysql]") {
+  check_master_with_source(sandbox::Flavour::mysql);
 }

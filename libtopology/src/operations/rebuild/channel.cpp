@@ -58,6 +58,32 @@ boost::asio::awaitable<Result<Attachment>> plan_channel(Operation& operation, Se
   co_return planned;
 }
 
+namespace {
+
+// The clone of a master has its channel from outside the cluster, which starts with the server (seen on 8.4.2). It may
+// therefore have more of the source's transactions than the master has yet.
+Done remove_copied_channels(Operation& operation, Server& server, Server& master) {
+  Changes changes;
+  for (const auto& channel : server.state.outside_channels) {
+    changes.emplace_back(mysql::ChangeOutsideChannel{mysql::ForgetSource{channel.name}});
+  }
+  auto done = Result<void>();
+  for (std::size_t at = 0; done && at < changes.size(); ++at) {
+    done = co_await operation.attempt(server, changes[at]);
+  }
+  const std::function<bool(const ServerState&)> has_caught_up = [&](const ServerState&) {
+    return transactions_of(master).contains(transactions_of(server));
+  };
+  if (done) {
+    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+    const auto waited = co_await await_state(operation, master, has_caught_up, deadline);
+    done = waited ? done : waited.error();
+  }
+  co_return done;
+}
+
+}  // namespace
+
 // It may have come back writable, and the comparison shows whether its own transactions are gone.
 Done attach_rebuilt(Operation& operation, Server& server, Server& master, Attachment attachment) {
   auto done = co_await operation.fence(server);
@@ -70,6 +96,9 @@ Done attach_rebuilt(Operation& operation, Server& server, Server& master, Attach
     Changes forget{mysql::StopThreads{server.state.channels.front().name},
                    mysql::ForgetSource{server.state.channels.front().name}};
     done = co_await operation.commit(server, std::move(forget));
+  }
+  if (done && !server.state.outside_channels.empty()) {
+    done = co_await remove_copied_channels(operation, server, master);
   }
   if (done) {
     done = co_await compare_masters(operation, server, master);
