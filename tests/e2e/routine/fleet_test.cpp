@@ -198,12 +198,16 @@ TEST_CASE("protect and pause outlast a restart and a change of master, and an en
   CHECK_THAT(cluster.node.answer({"audit"}), Contains("\tprotect\t") && Contains("\tpause\t"));
 }
 
-// ORCHESTRATOR_TEST_RELEASE names the server program of an earlier release.
+// ORCHESTRATOR_TEST_RELEASE names the server program of the previous release.
 TEST_CASE("A group of an earlier release fails over at each step of its upgrade", "[.][release]") {
   const char* const earlier = std::getenv("ORCHESTRATOR_TEST_RELEASE");
   REQUIRE(earlier != nullptr);
-  e2e::WatchedCluster cluster({.semi_sync = sandbox::SemiSync::on});
-  e2e::GroupOfServers group(3, e2e::WatchedCluster::with_recovery({{"RecoveryPeriodBlockSeconds", "0"}}));
+  e2e::WatchedCluster cluster({.flavour = GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql),
+                               .semi_sync = sandbox::SemiSync::on,
+                               .settings = {"sync-binlog=1", "innodb-flush-log-at-trx-commit=1"}});
+  e2e::GroupOfServers group(
+      3, e2e::WatchedCluster::with_recovery(
+             {{"RecoveryPeriodBlockSeconds", "0"}, {"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}}));
   for (std::size_t node = 0; node < group.size(); ++node) group[node].use_program(earlier);
   group.start();
   REQUIRE(group[group.leader()].discover(cluster.servers[0], 3));
@@ -226,7 +230,10 @@ TEST_CASE("A group of an earlier release fails over at each step of its upgrade"
     cluster.servers.rebuild(dead, master);
     cluster.servers.keep_roles(master);
     REQUIRE(group[leader].discover(cluster.servers[dead], 3));
-    CHECK((group.client({"protect", "shop"}).exit_status == 0) == (upgraded == 2));
+    if (leader <= upgraded) {
+      CHECK_THAT(group.client({"set-source", "shop", "127.0.0.1:1"}).errors,
+                 Contains(upgraded == 2 ? "cannot be checked from this node" : "upgrade it first"));
+    }
   }
   client.stop();
   CHECK(cluster.has_rows_of(client, master));
