@@ -31,16 +31,18 @@ endif()
 if(TARGET e2e_harness)
   orchestrator_add_bench(server_bench SOURCES server_bench.cpp DEPENDS e2e_harness)
   orchestrator_add_bench(fleet_bench SOURCES fleet_bench.cpp replayed_fleet.cpp
-    DEPENDS e2e_harness fmt::fmt orchestrator::boost)
-  orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness)
+    DEPENDS e2e_harness fmt::fmt test_support)
+  orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness test_support)
   orchestrator_add_bench(rebuild_bench SOURCES rebuild_bench.cpp DEPENDS failover_harness topology::mysql)
   orchestrator_add_bench(relocate_bench SOURCES relocate_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(pseudo_gtid_bench SOURCES pseudo_gtid_bench.cpp DEPENDS failover_harness)
-  orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness)
-  orchestrator_add_bench(switchover_memory_bench SOURCES switchover_memory_bench.cpp DEPENDS failover_harness)
+  orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness test_support)
+  orchestrator_add_bench(switchover_memory_bench SOURCES switchover_memory_bench.cpp
+    DEPENDS failover_harness test_support)
   orchestrator_add_long_test(switchover_memory $<TARGET_FILE:switchover_memory_bench>)
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
-    DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt)
+    DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt test_support)
+  orchestrator_add_bench(command_bench SOURCES command_bench.cpp DEPENDS e2e_harness test_support)
   orchestrator_add_bench(history_bench SOURCES history_bench.cpp provisioning/large_state.cpp
     DEPENDS failover_harness orchestrator_group orchestrator_state fmt::fmt)
   orchestrator_add_bench(provisioning_bench

@@ -1,5 +1,5 @@
-// Prints how long clients are without a master after its loss, as a distribution over many runs, and beside it what the
-// servers' own statements take. Default settings of the orchestrator, the servers' own replication timers.
+// Prints how long clients are without a master after its loss, with the default settings and the servers' own
+// replication timers. With --bare, the benchmark itself sends the statements of a failover, as a baseline.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -12,18 +12,17 @@
 #include <vector>
 
 #include "failover_run.hpp"
+#include "process_figures.hpp"
+#include "recommended_deployment.hpp"
 #include "sandbox/packet_delay.hpp"
-#include "sandbox/topology.hpp"
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
 constexpr const char* usage =
-    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync | --wait] [--writers N] [--replicas N]\n"
-    "         [--busy | --lagging] [--round-trip MS] [--log]\n"
-    "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N] [--with-leader | --server "
-    "PROGRAM]";
+    "usage: failover_bench [--runs N] [--mariadb] [--mysql] [--semi-sync | --wait | --recommended] [--writers N]\n"
+    "         [--replicas N] [--busy | --lagging] [--round-trip MS] [--log]\n"
+    "         [--freeze | --drop | --large-transaction | --freeze-in-turn | --masters N]\n"
+    "         [--with-leader | --server PROGRAM | --bare]";
 
 struct Options {
   int runs = 30;
@@ -55,8 +54,11 @@ Options parse(int argc, char* argv[]) {
       options.plan.load = word == "--busy" ? Load::busy : Load::lagging;
     } else if (word == "--log") {
       options.plan.prints_log = true;
-    } else if (word == "--semi-sync" || word == "--wait") {
-      options.plan.declares_wait |= word == "--wait";
+    } else if (word == "--bare") {
+      options.plan.nodes = Nodes::none;
+    } else if (word == "--semi-sync" || word == "--wait" || word == "--recommended") {
+      if (word != "--semi-sync") options.plan.settings = word == "--wait" ? wait_durability() : recommended_settings();
+      if (word == "--recommended" && options.plan.nodes == Nodes::one) options.plan.nodes = Nodes::three;
       options.plan.semi_sync = sandbox::SemiSync::on;
     } else if (word == "--writers" && at + 1 < argc) {
       options.plan.writers = std::stoul(argv[++at]);
@@ -75,8 +77,11 @@ Options parse(int argc, char* argv[]) {
     }
   }
   const auto& plan = options.plan;
-  const bool needs_one_node = !plan.server.empty() || plan.loss == Loss::killed_while_sending;
-  if ((needs_one_node && plan.nodes != Nodes::one) || (plan.clusters > 1 && plan.loss != Loss::killed) ||
+  const bool kills_leader = plan.nodes == Nodes::three_without_leader;
+  const bool is_idle = plan.writers == 0 && plan.load == Load::light;
+  if ((plan.nodes == Nodes::none && (!is_idle || plan.loss != Loss::killed)) ||
+      (!plan.server.empty() && plan.nodes != Nodes::one) || (plan.loss == Loss::killed_while_sending && kills_leader) ||
+      (plan.clusters > 1 && plan.loss != Loss::killed) ||
       ((options.round_trip.count() > 0 || plan.replicas > 2) && plan.loss == Loss::dropped)) {
     throw std::invalid_argument(usage);
   }
@@ -84,37 +89,6 @@ Options parse(int argc, char* argv[]) {
     options.flavours = {sandbox::Flavour::mariadb, sandbox::Flavour::mysql};
   }
   return options;
-}
-
-void print_distribution(const char* what, std::vector<double> times) {
-  std::sort(times.begin(), times.end());
-  const auto at = [&](double part) { return times.at(static_cast<std::size_t>(part * double(times.size() - 1))); };
-  std::printf("  %-34s median %6.0f ms, 90 %% %6.0f ms, worst %6.0f ms\n", what, at(0.5), at(0.9), times.back());
-}
-
-// What nobody can be quicker than.
-void print_statement_times(sandbox::Flavour flavour) {
-  auto layout = sandbox::star(3);
-  layout.flavour = flavour;
-  sandbox::Topology topology(layout);
-  const bool is_mysql = flavour == sandbox::Flavour::mysql;
-  const auto time = [](sandbox::Server& server, const std::string& statement) {
-    const auto start = Clock::now();
-    server.execute(statement);
-    return std::chrono::duration<double, std::milli>(Clock::now() - start).count();
-  };
-  const std::string replica = is_mysql ? "REPLICA" : "SLAVE";
-  const auto source = topology[1].port();
-  const auto change = is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_PORT=" : "CHANGE MASTER TO MASTER_PORT=";
-  const double receiver = time(topology[1], "STOP " + replica + " IO_THREAD");
-  const double both = time(topology[1], "STOP " + replica);
-  const double writable = time(topology[1], "SET GLOBAL read_only=0");
-  const double moved = time(topology[2], "STOP " + replica) + time(topology[2], change + std::to_string(source)) +
-                       time(topology[2], "START " + replica);
-  std::printf(
-      "  the servers' own statements: stop the IO thread %.1f ms, stop replication %.1f ms, allow writes %.1f ms, "
-      "move a replica %.1f ms\n",
-      receiver, both, writable, moved);
 }
 
 std::string loss_text(const RunPlan& plan) {
@@ -134,7 +108,7 @@ std::string loss_text(const RunPlan& plan) {
       text = "the first packet that the master's host loses";
       break;
   }
-  return text + (plan.nodes == Nodes::one ? "" : " and SIGKILL of the group's leader");
+  return text + (plan.nodes == Nodes::three_without_leader ? " and SIGKILL of the group's leader" : "");
 }
 
 void print_figures(e2e::Network& network, const RunPlan& plan, int runs) {
@@ -150,17 +124,9 @@ void print_figures(e2e::Network& network, const RunPlan& plan, int runs) {
   std::printf(
       "%s%s, %zu writers, %d runs, from %s until\n", plan.flavour == sandbox::Flavour::mysql ? "MySQL" : "MariaDB",
       plan.semi_sync == sandbox::SemiSync::on ? " with semi-sync" : "", plan.writers, runs, loss_text(plan).c_str());
-  print_distribution("Consul names another master", published);
-  print_distribution("a client has written to it", writable);
-  if (plan.clusters > 1) {
-    auto bare = plan;
-    bare.nodes = Nodes::none;
-    bare.semi_sync = sandbox::SemiSync::off;
-    for (auto& time : writable) time = measure_failover(network, bare).writable;
-    return print_distribution("the same with the bare statements", writable);
-  }
-  if (plan.load == Load::light) print_distribution("the other replica has that write", followed);
-  print_statement_times(plan.flavour);
+  bench::print_figure("Consul names another master", published);
+  bench::print_figure("a client has written to it", writable);
+  if (plan.load == Load::light) bench::print_figure("the other replica has that write", followed);
 }
 
 }  // namespace

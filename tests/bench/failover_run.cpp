@@ -13,12 +13,12 @@
 #include <thread>
 #include <vector>
 
-#include "declared_durability.hpp"
 #include "failover/database_cluster.hpp"
 #include "failover/installation.hpp"
 #include "failover/published_masters.hpp"
 #include "failover/recorded_recoveries.hpp"
 #include "group_of_servers.hpp"
+#include "recommended_deployment.hpp"
 #include "sandbox/accounts.hpp"
 #include "sandbox/http.hpp"
 #include "wait_until.hpp"
@@ -45,7 +45,7 @@ void write_until_stopped(const std::stop_token& stop, sandbox::SqlConnection cli
 
 e2e::ClusterPlan cluster_plan(const RunPlan& plan, std::size_t number) {
   const std::size_t replicas = std::max<std::size_t>(plan.replicas, plan.loss == Loss::frozen_in_turn ? 3 : 2);
-  const std::size_t servers = plan.clusters > 1 ? 2 : replicas + 1;
+  const std::size_t servers = replicas + 1;
   return {.alias = "shop" + std::to_string(number),
           .flavour = plan.flavour,
           .servers = servers,
@@ -63,7 +63,7 @@ class Run {
     for (std::size_t number = 0; number < plan.clusters; ++number)
       clusters_.emplace_back(network, cluster_plan(plan, number));
     auto settings = recovery_settings(consul_, clusters_);
-    if (plan.declares_wait) settings.merge(wait_durability());
+    settings.insert(plan.settings.begin(), plan.settings.end());
     switch (plan.nodes) {
       case Nodes::none:
         return;
@@ -72,6 +72,7 @@ class Run {
         if (!plan.server.empty()) single_->use_program(plan.server);
         single_->start();
         break;
+      case Nodes::three:
       case Nodes::three_without_leader:
         group_.emplace(3, settings, network.hosts());
         group_->start();
@@ -86,7 +87,7 @@ class Run {
                          support::wait_until([&] { return published(cluster) == cluster[0].endpoint(); }, 60s) &&
                          support::wait_until([&] { return every_node_sees(cluster[0]); }, 60s);
       if (!ready) throw std::runtime_error("the servers were not discovered and published:\n" + leader().log());
-      if (plan.declares_wait) await_durability(leader(), cluster.alias());
+      if (settings.contains("Clusters")) await_durability(leader(), cluster.alias());
     }
     if (plan.load != Load::light) workload_ = make_busy(clusters_.front(), consul_, plan.load);
     start_writers();
@@ -175,7 +176,7 @@ class Run {
     auto& first = clusters_.front();
     if (plan_.loss == Loss::killed_while_sending) return first.kill_while_sending(0, large_transaction_megabytes);
     const auto moment = Clock::now();
-    if (group_ && plan_.loss != Loss::frozen_in_turn) leader().signal(SIGKILL);
+    if (plan_.nodes == Nodes::three_without_leader && plan_.loss != Loss::frozen_in_turn) leader().signal(SIGKILL);
     if (plan_.loss == Loss::dropped) {
       cut_ = network_.isolation_of(first_database_host);
       network_.cut(*cut_);
@@ -185,10 +186,15 @@ class Run {
     return moment;
   }
 
+  // The cluster is idle, so no replica is ahead of the first one.
   void promote_by_hand(e2e::DatabaseCluster& cluster) const {
-    auto replica = cluster[1].connect(sandbox::root_account());
-    for (const auto* statement : {"STOP REPLICA", "RESET REPLICA ALL", "SET GLOBAL read_only = 0"})
-      replica.execute(statement);
+    for (const auto* statement : {"STOP REPLICA", "RESET REPLICA ALL"}) cluster[1].execute(statement);
+    if (plan_.semi_sync == sandbox::SemiSync::on) cluster.enable_semi_sync(1);
+    for (std::size_t number = 2; number < cluster.size(); ++number) {
+      cluster[number].execute("STOP REPLICA");
+      cluster.replicate(number, 1);
+    }
+    cluster[1].execute("SET GLOBAL read_only = 0");
     static_cast<void>(sandbox::http_request({.host = consul_.host(),
                                              .port = consul_.http_port(),
                                              .method = "PUT",

@@ -6,6 +6,7 @@
 
 #include "busy_cluster.hpp"
 #include "failover/network.hpp"
+#include "running_server.hpp"
 #include "sandbox/layout.hpp"
 #include "sandbox/programs.hpp"
 
@@ -20,6 +21,7 @@ enum class Loss {
 enum class Nodes {
   none,  // the baseline: a thread for each cluster promotes its first replica and publishes it, without any check
   one,
+  three,
   three_without_leader,  // a group whose leader is lost, too: killed at the same moment, or frozen in turn
 };
 
@@ -29,10 +31,10 @@ struct RunPlan {
   Nodes nodes = Nodes::one;
   std::string server{};  // the program; "": the one that was built
   sandbox::SemiSync semi_sync = sandbox::SemiSync::off;
-  bool declares_wait = false;
+  e2e::Settings settings{};  // of the nodes, in addition to those that a failover needs
   Load load = Load::light;
   std::size_t writers = 0;   // of each cluster, which write a row every 20 ms until the loss
-  std::size_t clusters = 1;  // whose masters are killed at once; more than one are pairs of servers
+  std::size_t clusters = 1;  // whose masters are killed at once
   std::size_t replicas = 2;
   bool prints_log = false;  // what the nodes say of each failover
 };

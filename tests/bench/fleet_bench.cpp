@@ -1,6 +1,6 @@
 // Prints what a fleet costs when it is idle, and how fast the server still acts.
 // Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS] | group:...]...
-// group is the same as replayed, with three nodes instead of one.
+// group is the same as replayed, in the recommended deployment instead of on one node.
 #include <fmt/format.h>
 #include <sys/resource.h>
 
@@ -8,11 +8,13 @@
 #include <cstdio>
 #include <deque>
 #include <future>
+#include <map>
 #include <optional>
 #include <span>
 
 #include "group_of_servers.hpp"
 #include "process_figures.hpp"
+#include "recommended_deployment.hpp"
 #include "replayed_fleet.hpp"
 #include "running_server.hpp"
 #include "wait_until.hpp"
@@ -45,13 +47,17 @@ void let_pass(std::chrono::seconds time) {
   static_cast<void>(support::wait_until([] { return false; }, time, 100ms));
 }
 
-std::string idle_cost(const e2e::RunningServer& server, std::chrono::seconds time) {
+// Prints the CPU time and the memory of each named process, over the same period.
+void print_idle_costs(const std::vector<std::pair<std::string, pid_t>>& processes, std::chrono::seconds time) {
   const auto start = Clock::now();
-  const auto before = cpu_milliseconds(server.pid());
+  std::map<pid_t, double> before;
+  for (const auto& [name, pid] : processes) before[pid] = cpu_milliseconds(pid);
   let_pass(time);
-  return fmt::format("{:.2f} % of a core, {:.0f} MB",
-                     100 * (cpu_milliseconds(server.pid()) - before) / milliseconds_since(start),
-                     resident_megabytes(server.pid()));
+  for (const auto& [name, pid] : processes) {
+    print_figure(name + " CPU", {100 * (cpu_milliseconds(pid) - before[pid]) / milliseconds_since(start)},
+                 "% of a core");
+    print_figure(name + " memory", {resident_megabytes(pid)}, "MB");
+  }
 }
 
 std::string path_of(const sandbox::Server& server) {
@@ -79,9 +85,10 @@ void measure_real(std::size_t servers, const std::vector<std::string>& programs)
   let_pass(5s);
   const auto before = connections();
   // At the same time, because the speed of a virtual machine varies by more than the programs differ.
-  auto baseline = std::async(std::launch::async, [&] { return idle_cost(running.back(), 60s); });
-  std::printf("%zu real servers: %s\n", servers, idle_cost(running.front(), 60s).c_str());
-  if (running.size() > 1) std::printf("  baseline: %s\n", baseline.get().c_str());
+  std::vector<std::pair<std::string, pid_t>> processes{{"leader", running.front().pid()}};
+  if (running.size() > 1) processes.emplace_back("baseline", running.back().pid());
+  std::printf("%zu real servers\n", servers);
+  print_idle_costs(processes, 60s);
   std::printf("  new connections to a master in 60 s: %ld\n", connections() - before);
 }
 
@@ -108,7 +115,8 @@ double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology
   is_replaced = is_replaced && support::wait_until([&] { return is_writable(1) || is_writable(2); }, 60s, 2ms);
   const auto time = milliseconds_since(start);
   is_reading = false;
-  return is_replaced ? time : -1;
+  if (!is_replaced) throw std::runtime_error("no failover within 60 s");
+  return time;
 }
 
 void measure_what_if(const e2e::RunningServer& server, std::size_t clusters) {
@@ -127,19 +135,23 @@ void measure_successor(e2e::GroupOfServers& group) {
   group[old_leader].kill();
   const auto& successor = group[group.leader()];
   const auto time = milliseconds_since(start);
-  let_pass(30s);
-  std::printf("  leader killed, until another one serves: %.0f ms; it lost leadership %zu times in 30 s\n", time,
-              count_of(successor.log(), "is no longer the leader"));
+  print_figure("leader killed, until another node serves", {time});
+  let_pass(10s);
+  std::printf("  it lost leadership %zu times in 10 s\n", count_of(successor.log(), "is no longer the leader"));
 }
 
 void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group) {
   const sandbox::Account account{"replay", ""};
   const auto clusters = instances / cluster_size;
   const ReplayedFleet fleet(clusters, account.name);
-  sandbox::Topology real(sandbox::star(cluster_size));
+  auto layout = sandbox::star(cluster_size);
+  layout.semi_sync = is_group ? sandbox::SemiSync::on : sandbox::SemiSync::off;
+  sandbox::Topology real(layout);
   real.master().execute("CREATE USER " + account.name);
   real.master().execute("GRANT ALL ON *.* TO " + account.name);
   auto settings = fleet_settings(account);
+  // Only the real cluster runs under `wait`, because a replayed server cannot change a variable.
+  if (is_group) settings.merge(recommended_settings("^" + real.master().host() + ":"));
   settings["InstancePollSeconds"] = std::to_string(slowdown);
   settings["MasterPingIntervalMilliseconds"] = std::to_string(250 * slowdown);
   auto seeds = "[\"" + real.master().endpoint();
@@ -155,17 +167,20 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   const auto first_elections = elections();
   await_instances(server, (clusters + 1) * cluster_size);
   // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
-  let_pass(100s);
-  std::printf("%zu instances, replayed traffic, polled every %zu s: %s\n", clusters * cluster_size, slowdown,
-              idle_cost(server, std::max<std::chrono::seconds>(20s, std::chrono::seconds(2 * slowdown))).c_str());
-  std::printf("  failover of a real cluster while 8 clients read all-instances: %.0f ms\n",
-              failover_milliseconds(server, real));
+  if (clusters > 0) let_pass(100s);
+  std::printf("%zu instances, replayed traffic, polled every %zu s\n", clusters * cluster_size, slowdown);
+  std::vector<std::pair<std::string, pid_t>> processes{{"leader", server.pid()}};
+  if (is_group) processes.emplace_back("follower", (*group)[group->follower()].pid());
+  print_idle_costs(processes,
+                   std::max<std::chrono::seconds>(clusters > 0 ? 20s : 5s, std::chrono::seconds(2 * slowdown)));
+  if (is_group) await_durability(server, real.master().endpoint());
+  print_figure("failover while 8 clients read all-instances", {failover_milliseconds(server, real)});
   measure_what_if(server, clusters);
   const auto log = server.log();
-  std::printf("  masters judged dead, of which one was: %zu; times overloaded: %zu\n",
-              count_of(log, " is dead, judged in"), count_of(log, "this node is overloaded"));
+  print_figure("living masters judged dead", {static_cast<double>(count_of(log, " is dead, judged in")) - 1}, "times");
+  print_figure("overloaded", {static_cast<double>(count_of(log, "this node is overloaded"))}, "times");
   if (is_group) {
-    std::printf("  changes of the leader: %zu\n", elections() - first_elections);
+    print_figure("changes of the leader", {static_cast<double>(elections() - first_elections)}, "times");
     measure_successor(*group);
   }
 }

@@ -1,19 +1,20 @@
 // Prints the figures of a group of three servers that know real MariaDB servers: take-over, provisioning, memory,
-// commands, new addresses, backup and restore. Usage: group_bench [servers] [rounds] [megabytes]
+// new addresses, backup and restore. Usage: group_bench [servers] [rounds] [megabytes]; 0 megabytes skip the backup.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <filesystem>
-#include <fstream>
 #include <future>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "group_of_servers.hpp"
+#include "process_figures.hpp"
 #include "provisioning/large_state.hpp"
+#include "recommended_deployment.hpp"
 #include "sandbox/topology.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 #include "wait_until.hpp"
@@ -21,25 +22,7 @@
 namespace {
 
 using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
-
-double milliseconds_since(Clock::time_point start) {
-  return std::chrono::duration<double, std::milli>(Clock::now() - start).count();
-}
-
-double resident_megabytes(pid_t pid) {
-  std::ifstream stream("/proc/" + std::to_string(pid) + "/status");
-  for (std::string line; std::getline(stream, line);) {
-    if (line.starts_with("VmRSS:")) return std::stod(line.substr(6)) / 1024.0;
-  }
-  return 0;
-}
-
-void print(const char* what, std::vector<double> values) {
-  std::sort(values.begin(), values.end());
-  std::printf("%s: median of %zu: %.1f ms (%.1f to %.1f)\n", what, values.size(), values.at(values.size() / 2),
-              values.front(), values.back());
-}
+using namespace bench;
 
 // Milliseconds until the condition holds.
 template <class Condition>
@@ -51,6 +34,18 @@ double time_until(const char* what, Condition condition) {
 
 bool leads(e2e::GroupOfServers& group, std::size_t number) {
   return group[number].get("leader-check").status == 200;
+}
+
+// The baseline of the figures that include a start.
+void print_start(int rounds) {
+  std::vector<double> times;
+  for (int round = 0; round < rounds; ++round) {
+    e2e::RunningServer server;
+    const auto start = Clock::now();
+    server.start();
+    times.push_back(milliseconds_since(start));
+  }
+  print_figure("single node, from its start to serving", times);
 }
 
 void print_take_over(e2e::GroupOfServers& group, int rounds) {
@@ -67,7 +62,7 @@ void print_take_over(e2e::GroupOfServers& group, int rounds) {
     const auto settled = Clock::now() + 1s;
     static_cast<void>(support::wait_until([&] { return Clock::now() >= settled; }, 2s, 50ms));
   }
-  print("leader killed to leader-check on another", times);
+  print_figure("leader killed to leader-check on another", times);
 }
 
 void print_provisioning(e2e::GroupOfServers& group, int rounds) {
@@ -82,20 +77,7 @@ void print_provisioning(e2e::GroupOfServers& group, int rounds) {
     times.push_back(milliseconds_since(start));
     if (!group.has_members(3)) throw std::runtime_error("the blank node is no member");
   }
-  print("blank node, from its start to healthy in the group", times);
-}
-
-void print_commands(e2e::GroupOfServers& group, const sandbox::Server& server, int rounds) {
-  std::vector<double> times;
-  auto& leader = group[group.leader()];
-  const auto path = "/" + server.host() + "/" + std::to_string(server.port());
-  for (int round = 0; round < rounds; ++round) {
-    const auto start = Clock::now();
-    const auto answer = leader.get((round % 2 == 0 ? "begin-downtime" + path + "/me/bench/1h" : "end-downtime" + path));
-    if (answer.status != 200) throw std::runtime_error("a command failed: " + answer.body);
-    times.push_back(milliseconds_since(start));
-  }
-  print("a command of an operator over HTTP, committed by the group", times);
+  print_figure("blank node, from its start to healthy in the group", times);
 }
 
 void print_new_addresses(e2e::GroupOfServers& group, int rounds) {
@@ -109,7 +91,7 @@ void print_new_addresses(e2e::GroupOfServers& group, int rounds) {
     times.push_back(milliseconds_since(start));
     if (!group.has_members(3)) throw std::runtime_error("not all members were found at their new addresses");
   }
-  print("all addresses changed, from the first start to leader-check", times);
+  print_figure("all addresses changed, from the first start to leader-check", times);
 }
 
 void require(const e2e::ProgramRun& run) {
@@ -149,7 +131,7 @@ void print_backup_and_restore(std::size_t megabytes) {
   require(taken);
   std::printf("backup of %.0f MB of state to a file of %.0f MB: %lld ms\n", megabytes_of(group[0].state_file()),
               megabytes_of(file), static_cast<long long>(taken.duration.count()));
-  print("a command during the backup", times);
+  print_figure("a command during the backup", times);
 
   group.kill_all();
   for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
@@ -170,17 +152,17 @@ int main(int argc, char* argv[]) {
     auto layout = sandbox::two_tiers(servers);
     layout.flavour = sandbox::Flavour::mariadb;
     sandbox::Topology topology(layout);
-    e2e::GroupOfServers group(3);
+    e2e::GroupOfServers group(3, recommended_settings("^$"));
     group.start();
     if (!group[group.leader()].discover(topology.master(), servers)) throw std::runtime_error("not all were found");
+    print_start(rounds);
     print_take_over(group, rounds);
     print_provisioning(group, rounds);
-    print_commands(group, topology.master(), 10 * rounds);
     std::printf("resident memory of the leader: %.1f MB, of a follower: %.1f MB\n",
                 resident_megabytes(group[group.leader()].pid()), resident_megabytes(group[group.follower()].pid()));
     print_new_addresses(group, rounds);
     group.kill_all();
-    print_backup_and_restore(megabytes);
+    if (megabytes > 0) print_backup_and_restore(megabytes);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "group_bench: %s\n", error.what());
     return 1;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
 #include <ctime>
 #include <fstream>
 #include <stdexcept>
@@ -50,6 +51,14 @@ inline std::size_t count_of(const std::string& text, const std::string& part) {
 inline double median(std::vector<double> values) {
   std::sort(values.begin(), values.end());
   return values.at(values.size() / 2);
+}
+
+// Prints the median and the largest of the samples, in the format that figures.pl reads.
+inline void print_figure(const std::string& name, const std::vector<double>& samples, const char* unit = "ms") {
+  std::printf("  %s: %.1f %s", name.c_str(), median(samples), unit);
+  if (samples.size() > 1) std::printf(" (median of %zu, worst %.1f)", samples.size(), std::ranges::max(samples));
+  std::printf("\n");
+  std::fflush(stdout);
 }
 
 }  // namespace bench

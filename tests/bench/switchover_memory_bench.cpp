@@ -2,9 +2,9 @@
 // Usage: switchover_memory_bench [SWITCHOVERS]
 #include <cstdio>
 
-#include "declared_durability.hpp"
 #include "operations/supervised_cluster.hpp"
 #include "process_figures.hpp"
+#include "recommended_deployment.hpp"
 
 namespace {
 

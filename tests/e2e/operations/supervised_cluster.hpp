@@ -16,9 +16,11 @@ class SupervisedCluster {
  public:
   enum class Nodes { one, three };
 
+  // With a network, which must outlive this object, each database server runs on a host of that network.
   explicit SupervisedCluster(const ClusterPlan& plan, Settings settings = {}, Nodes nodes = Nodes::one,
-                             const std::vector<std::string>& launcher = {}, const std::string& program = "") {
-    clusters_.emplace_back(network_, plan);
+                             const std::vector<std::string>& launcher = {}, const std::string& program = "",
+                             const Network* network = nullptr) {
+    clusters_.emplace_back(network != nullptr ? *network : network_, plan);
     const auto account = sandbox::replication_account();
     settings.emplace("ReplicationCredentialsQuery",
                      quoted("SELECT '" + account.name + "', '" + account.password + "'"));
