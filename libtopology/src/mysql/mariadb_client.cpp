@@ -16,6 +16,7 @@
 
 #include "mysql/client_library.hpp"
 #include "mysql/client_rows.hpp"
+#include "mysql/read_cache.hpp"
 #include "mysql/server_text.hpp"
 
 namespace topology::mysql {
@@ -122,6 +123,7 @@ class MariadbConnection final : public ClientConnection {
       replace_stack(operation_stack_bytes);
     }
     prepare_call();
+    read_cache_.restore(handle_);
     return begin(Operation::query, mysql_real_query_start(&status_, &handle_, statements.data(), statements.size()));
   }
 
@@ -155,6 +157,7 @@ class MariadbConnection final : public ClientConnection {
   // mariadb_rpl_fetch() would parse the events, and does not know all of MySQL's.
   bool open_binary_log(const std::string& file) override {
     ::fcntl(socket(), F_SETFL, ::fcntl(socket(), F_GETFL) & ~O_NONBLOCK);
+    read_cache_.restore(handle_);
     forget_tls_errors(attempt_.tls);
     // Position 4, the flag BINLOG_DUMP_NON_BLOCK, and server id 0, which displaces no replica.
     const auto request = std::string("\4\0\0\0\1\0\0\0\0\0", 10) + file;
@@ -181,6 +184,9 @@ class MariadbConnection final : public ClientConnection {
   }
 
   ResultSet take_result() override {
+    if (!has_more_results()) {
+      read_cache_.release(handle_);
+    }
     if (result_ == nullptr) {
       return {};
     }
@@ -265,6 +271,7 @@ class MariadbConnection final : public ClientConnection {
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
       mysql_options(&handle_, MYSQL_OPT_CONNECT_ATTR_RESET, nullptr);  // they have been sent, and take 8 KiB
+      read_cache_.release(handle_);
     }
     return wait;
   }
@@ -316,6 +323,7 @@ class MariadbConnection final : public ClientConnection {
   }
 
   MYSQL handle_{};
+  ReadCache read_cache_;  // queries have it; the answer to a ping is a single packet
   MYSQL* connected_ = nullptr;
   MYSQL_RES* result_ = nullptr;
   int status_ = 0;
