@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -35,6 +36,7 @@ class RecordStore {
   template <class Row>
   void put(const Row& row) {
     static const std::string text = put_text(layout_of<Row>().text(), layout_of<Row>().text().name);
+    changed_tables_.insert(layout_of<Row>().text().name);
     database_.run(text, layout_of<Row>().values_of(row));
   }
 
@@ -70,6 +72,7 @@ class RecordStore {
   }
   template <class Row>
   void erase_where(std::string_view condition, const std::vector<Value>& parameters) {
+    changed_tables_.insert(layout_of<Row>().text().name);
     database_.run("DELETE FROM `" + std::string(layout_of<Row>().text().name) + "` WHERE " + std::string(condition),
                   parameters);
   }
@@ -85,10 +88,17 @@ class RecordStore {
   std::optional<std::uint64_t> number(const std::string& text, const std::vector<Value>& parameters);
   std::optional<std::string> text(const std::string& text, const std::vector<Value>& parameters);
 
+  // Whether this object has put or erased rows of the table since the last call, even if that was rolled back.
+  template <class Row>
+  [[nodiscard]] bool take_change() {
+    return changed_tables_.erase(layout_of<Row>().text().name) != 0;
+  }
+
   [[nodiscard]] Database& database() { return database_; }
 
  private:
   Database& database_;
+  std::set<std::string_view> changed_tables_;
 };
 
 }  // namespace orchestrator::state

@@ -4,6 +4,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <type_traits>
+#include <utility>
+
 #include "state/applier.hpp"
 #include "state/cluster_commands.hpp"
 #include "state/downgrade.hpp"
@@ -30,23 +33,27 @@ Error State::too_old(int group_version) {
 }
 
 Result<Answers> State::apply(const Proposal& proposal) {
-  const int group = version_of(store_);
-  if (group > state_version) {
-    return too_old(group);
+  if (group_version_ > state_version) {
+    return too_old(group_version_);
   }
   const auto decoded = decode_commands(proposal.bytes);
   if (!decoded) return Answers{{.outcome = Outcome::invalid, .problem = decoded.error().context}};
-  if (decoded->version > group) return Answers{{.outcome = Outcome::too_new}};
+  if (decoded->version > group_version_) return Answers{{.outcome = Outcome::too_new}};
   Applier applier(store_, proposal.index);
   Answers answers;
   answers.reserve(decoded->commands.size());
-  for (const auto& command : decoded->commands) answers.push_back(applier.apply(command));
+  for (const auto& command : decoded->commands) {
+    answers.push_back(applier.apply(command));
+    if (std::holds_alternative<RaiseVersion>(command)) group_version_ = version_of(store_);
+  }
   return answers;
 }
 
 Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposal> proposals, std::uint64_t through) {
   database_->begin();
   const auto before = read_applied();
+  // A commit whose outcome was unknown may have taken effect since the last read, or the database has lost commits.
+  if (unconfirmed_ || before != committed_) annotations_.reset();
   if (unconfirmed_ && unconfirmed_->through == through && before >= through) {
     database_->roll_back();
     committed_ = through;
@@ -57,6 +64,7 @@ Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposa
     return make_error(Errc::data_lost,
                       fmt::format("applied up to {}, and now {}", std::exchange(committed_, 0), before));
   }
+  group_version_ = version_of(store_);
   std::vector<Answers> answers;
   for (const auto& proposal : proposals) {
     if (proposal.index <= before) {
@@ -71,9 +79,8 @@ Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposa
     answers.push_back(std::move(*applied));
   }
   // A group that was raised above this program must not be followed a step further.
-  const int group = version_of(store_);
-  if (group > state_version) {
-    auto error = too_old(group);
+  if (group_version_ > state_version) {
+    auto error = too_old(group_version_);
     database_->roll_back();
     return error;
   }
@@ -116,12 +123,20 @@ Result<void> State::finish_restore(std::uint64_t index) {
   return attempted([&] {
     committed_ = 0;
     unconfirmed_.reset();
+    annotations_.reset();
     replacement_->take_place(index);
     replacement_.reset();
   });
 }
 
 // --- Queries ----------------------------------------------------------------------------------------------------
+
+namespace {
+
+template <class Row>
+constexpr std::type_identity<Row> rows_of{};
+
+}  // namespace
 
 Result<std::optional<std::string>> State::value_of(const std::string& key) {
   return guarded([&]() -> std::optional<std::string> {
@@ -137,20 +152,37 @@ Result<std::optional<AccessToken>> State::access_token(const std::string& public
 
 Result<Annotations> State::annotations() {
   return guarded([this] {
-    Annotations to;
-    for (const auto& row : store_.all<Downtime>()) to.downtimes[row.key] = row;
-    for (const auto& row : store_.all<Candidate>()) to.candidates[row.key] = row;
-    for (const auto& row : store_.all<Maintenance>()) {
+    // After a failed read, annotations_ stays empty, so the next call reads every table.
+    const bool reads_all = !annotations_;
+    Annotations to = std::exchange(annotations_, std::nullopt).value_or(Annotations{});
+    // Empties the maps and returns the rows of a table that must be read; returns no rows for another.
+    const auto reread = [&]<class Row>(std::type_identity<Row>, auto&... maps) {
+      if (!store_.take_change<Row>() && !reads_all) return std::vector<Row>();
+      (maps.clear(), ...);
+      if constexpr (std::is_same_v<Row, KeyValue>) {
+        const std::string first(cluster_command_prefix);
+        return store_.select<Row>("WHERE `key` > ? AND `key` < ?", values(first, first + "z"));
+      } else {
+        return store_.all<Row>();
+      }
+    };
+    for (const auto& row : reread(rows_of<Downtime>, to.downtimes)) to.downtimes[row.key] = row;
+    for (const auto& row : reread(rows_of<Candidate>, to.candidates)) to.candidates[row.key] = row;
+    for (const auto& row : reread(rows_of<Maintenance>, to.maintenances)) {
       if (row.active) to.maintenances[row.key] = row;
     }
-    for (const auto& row : store_.all<Tag>()) to.tags[row.key][row.name] = row.value;
-    for (const auto& row : store_.all<HostnameUnresolve>()) to.unresolved_hostnames[row.hostname] = row;
-    for (const auto& row : store_.all<PoolInstance>()) to.pools[row.pool][row.key] = row.registered_at;
-    for (const auto& row : store_.all<ClusterAlias>()) to.cluster_aliases[row.cluster_id] = row.alias;
-    const std::string first(cluster_command_prefix);
-    for (const auto& row : store_.select<KeyValue>("WHERE `key` > ? AND `key` < ?", values(first, first + "z"))) {
+    for (const auto& row : reread(rows_of<Tag>, to.tags)) to.tags[row.key][row.name] = row.value;
+    for (const auto& row : reread(rows_of<HostnameUnresolve>, to.unresolved_hostnames)) {
+      to.unresolved_hostnames[row.hostname] = row;
+    }
+    for (const auto& row : reread(rows_of<PoolInstance>, to.pools)) to.pools[row.pool][row.key] = row.registered_at;
+    for (const auto& row : reread(rows_of<ClusterAlias>, to.cluster_aliases)) {
+      to.cluster_aliases[row.cluster_id] = row.alias;
+    }
+    for (const auto& row : reread(rows_of<KeyValue>, to.protections, to.unprotected_by, to.pauses)) {
       add_cluster_command(to, row);
     }
+    annotations_ = to;
     return to;
   });
 }

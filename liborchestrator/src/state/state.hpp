@@ -62,6 +62,7 @@ class State {
   }
   [[nodiscard]] Result<std::optional<std::string>> value_of(const std::string& key);
   [[nodiscard]] Result<std::optional<AccessToken>> access_token(const std::string& public_token);
+  // Reads only the tables that commands have changed since the last call.
   [[nodiscard]] Result<Annotations> annotations();
   [[nodiscard]] Result<bool> recoveries_disabled();
 
@@ -112,7 +113,9 @@ class State {
   std::unique_ptr<Database> database_;
   RecordStore store_;
   std::optional<Unconfirmed> unconfirmed_;
+  std::optional<Annotations> annotations_;    // as last read; empty when any table may have changed
   std::uint64_t committed_ = 0;               // what the database said that it has, as an applied index
+  int group_version_ = 0;                     // valid only within apply_in_transaction()
   std::unique_ptr<Replacement> replacement_;  // while a snapshot is being restored
 };
 

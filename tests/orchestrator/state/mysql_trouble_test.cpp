@@ -306,8 +306,11 @@ TEST_CASE("A node waits for its server, and every command is applied once") {
 
 TEST_CASE("A database that has lost what it had committed is noticed, and applied to again from where it is") {
   ServerState owned;
-  for (int i = 1; i <= 3; ++i) REQUIRE(propose(*owned.state, put(std::to_string(i))).has_value());
+  for (int i = 1; i <= 2; ++i) REQUIRE(propose(*owned.state, put(std::to_string(i))).has_value());
+  must_apply(*owned.state, SetClusterAlias{{"c1", "lost"}});
+  CHECK(owned.state->annotations().value().cluster_aliases.size() == 1);
   // What a server that does not sync its commits has after it died.
+  server().execute("DELETE FROM " + owned.database + ".cluster_alias");
   server().execute("UPDATE " + owned.database + ".applied_index SET log_index = 1");
   const auto bytes = bytes_of(put("4"));
   const Proposal proposal{4, bytes};
@@ -317,6 +320,7 @@ TEST_CASE("A database that has lost what it had committed is noticed, and applie
   CHECK(lost.error().context == "applied up to 3, and now 1");
   CHECK_FALSE(is_retryable(lost.error().code));
   CHECK(owned.state->applied().value() == 1);
+  CHECK(owned.state->annotations().value().cluster_aliases.empty());
   const Proposal again{2, bytes};
   CHECK(owned.state->apply(std::span(&again, 1), 2).has_value());
 }

@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "sample_commands.hpp"
+#include "state/cluster_commands.hpp"
 #include "state_fixture.hpp"
 
 namespace orchestrator::state {
@@ -73,6 +74,41 @@ TEST_CASE("A snapshot goes into an empty or a filled state, and gives the same b
   // It goes on from there as any other.
   must_apply(*state, PutKeyValue{{"k", "v"}});
   CHECK(state->applied().value() == 8);
+}
+
+TEST_CASE("The annotations follow each command and each restore") {
+  const auto state = empty_state();
+  const auto count = [&] {
+    const auto read = state->annotations().value();
+    return read.downtimes.size() + read.candidates.size() + read.maintenances.size() + read.tags.size() +
+           read.unresolved_hostnames.size() + read.pools.size() + read.cluster_aliases.size() +
+           read.protections.size() + read.unprotected_by.size() + read.pauses.size();
+  };
+  const InstanceKey key{"db1", 3306};
+  const std::vector<std::pair<Command, Command>> additions_and_removals{
+      {BeginDowntime{{.key = key, .ends_at = at(100)}}, EndDowntime{key}},
+      {RegisterCandidate{{.key = key, .expires_at = at(10)}}, Expire{.now = at(11)}},
+      {BeginMaintenance{{.key = key, .expires_at = at(100)}}, EndMaintenance{.key = key, .at = at(12)}},
+      {PutTag{{key, "name", "value"}}, DeleteTag{.name = "name"}},
+      {RegisterHostnameUnresolve{{"db1", "vip", at(1)}}, DeregisterHostnameUnresolve{"db1"}},
+      {SubmitPool{"pool", {key}, at(1)}, SubmitPool{"pool", {}, at(2)}},
+      {SetClusterAlias{{"c1", "shop"}}, ForgetCluster{"c1"}},
+      {protection_command("c1", Annotations::Protection{}), protection_command("c1", std::nullopt)},
+      {unprotection_command("c2", "owner"), protection_command("c2", std::nullopt)},
+      {pause_command("c1", Annotations::Pause{}), pause_command("c1", std::nullopt)}};
+  std::size_t expected = 0;
+  CHECK(count() == expected);
+  for (const auto& [addition, removal] : additions_and_removals) {
+    must_apply(*state, addition);
+    CHECK(count() == ++expected);
+  }
+  const auto bytes = snapshot_of(*state);
+  for (const auto& [addition, removal] : additions_and_removals) {
+    must_apply(*state, removal);
+    CHECK(count() == --expected);
+  }
+  restore(*state, bytes, 100);
+  CHECK(count() == additions_and_removals.size());
 }
 
 TEST_CASE("The snapshot of an empty state is a few bytes, and makes a state empty") {
