@@ -39,7 +39,8 @@ void await_instances(const e2e::RunningServer& server, std::size_t count) {
     return count_of(server.get("all-instances").body, R"("IsLastCheckValid":true)") == count;
   };
   if (!support::wait_until(are_known, 300s, 2s)) {
-    throw std::runtime_error("not all instances were discovered:\n" + server.log().substr(0, 2000));
+    throw std::runtime_error("not all instances were discovered:\n" +
+                             sandbox::last_lines(server.directory() / "log", 20));
   }
 }
 
@@ -149,6 +150,9 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   sandbox::Topology real(layout);
   real.master().execute("CREATE USER " + account.name);
   real.master().execute("GRANT ALL ON *.* TO " + account.name);
+  // A session keeps the global privileges that its account had at the login.
+  const auto has_grant = [&] { return sandbox::caught_up(real[1], real[0]) && sandbox::caught_up(real[2], real[0]); };
+  if (!support::wait_until(has_grant, 60s)) throw std::runtime_error("the replicas do not catch up");
   auto settings = fleet_settings(account);
   // Only the real cluster runs under `wait`, because a replayed server cannot change a variable.
   if (is_group) settings.merge(recommended_settings("^" + real.master().host() + ":"));
@@ -165,7 +169,11 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   const auto& server = is_group ? (*group)[group->leader()] : *alone;
   const auto elections = [&] { return count_of(server.log(), " leads in term "); };
   const auto first_elections = elections();
-  await_instances(server, (clusters + 1) * cluster_size);
+  // The log is read instead of all-instances, which would slow the discovery and which an overloaded node may refuse.
+  const auto are_reached = [&] { return count_of(server.log(), " is reachable: ") >= (clusters + 1) * cluster_size; };
+  if (!support::wait_until(are_reached, 300s, 500ms)) {
+    throw std::runtime_error("not all instances were reached:\n" + sandbox::last_lines(server.directory() / "log", 20));
+  }
   // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
   if (clusters > 0) let_pass(100s);
   std::printf("%zu instances, replayed traffic, polled every %zu s\n", clusters * cluster_size, slowdown);
@@ -175,9 +183,10 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
                    std::max<std::chrono::seconds>(clusters > 0 ? 20s : 5s, std::chrono::seconds(2 * slowdown)));
   if (is_group) await_durability(server, real.master().endpoint());
   print_figure("failover while 8 clients read all-instances", {failover_milliseconds(server, real)});
-  measure_what_if(server, clusters);
+  if (clusters > 0) measure_what_if(server, clusters);
   const auto log = server.log();
   print_figure("living masters judged dead", {static_cast<double>(count_of(log, " is dead, judged in")) - 1}, "times");
+  print_figure("instance became unreachable", {static_cast<double>(count_of(log, " cannot be probed: "))}, "times");
   print_figure("overloaded", {static_cast<double>(count_of(log, "this node is overloaded"))}, "times");
   if (is_group) {
     print_figure("changes of the leader", {static_cast<double>(elections() - first_elections)}, "times");
