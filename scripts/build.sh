@@ -120,11 +120,30 @@ build_bench_peer() {
     complain "consensus_bench runs without hashicorp/raft, because it does not compile"
 }
 
+# bench_figures [--hosts FILE] [TABLE…]: measures the tables of docs/reference/figures.md, and rewrites them.
+bench_figures() {
+  local -a targets=(orchestrator)
+  if [[ $# != 2 || $1 != --hosts ]]; then
+    export TMPDIR=${TMPDIR:-/var/tmp} ORCHESTRATOR_SANDBOX_MYSQL=8.4.2
+    [[ $(stat --file-system --format %T "$TMPDIR") != tmpfs ]] ||
+      die "$TMPDIR is in memory, and the figures need the state on disk; set TMPDIR to a directory on a disk"
+    setup --mysql "$ORCHESTRATOR_SANDBOX_MYSQL" --consul
+    install_packages iproute2 sysbench
+    targets+=({command,failover,fleet,group,takeover}_bench)
+  fi
+  (cd "$ROOT" && build release "${targets[@]}")
+  perl "$ROOT/tests/bench/figures.pl" "$ROOT" "$ROOT/build" "$@"
+}
+
 # bench [NAME [ARGUMENT…]]: builds the benchmark programs, which nothing else needs, then runs them one after the other.
 bench() {
   local program name=${1:-}
   local -a programs
   (($# > 0)) && shift
+  if [[ $name == --figures ]]; then
+    bench_figures "$@"
+    return
+  fi
   setup --mysql --consul --etcd
   install_packages iproute2 sysbench zookeeper
   (cd "$ROOT" && build release build.ninja)

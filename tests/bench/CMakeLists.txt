@@ -1,4 +1,4 @@
-# Programs that print figures; ctest only tries whether one of them works. Build them with the release preset.
+# Programs that print figures; ctest tries one of them, and figures.pl. Build them with the release preset.
 function(orchestrator_add_bench name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS")
   add_executable(${name} ${arg_SOURCES})
@@ -6,6 +6,10 @@ function(orchestrator_add_bench name)
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bench")
 endfunction()
+
+add_test(NAME bench_figures COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/figures_test.sh" "${PROJECT_SOURCE_DIR}")
+set_tests_properties(bench_figures PROPERTIES LABELS docs TIMEOUT 60)
+orchestrator_set_test_targets(TESTS bench_figures TARGETS build.ninja)
 
 orchestrator_add_bench(topology_bench SOURCES topology_bench.cpp DEPENDS topology::core)
 orchestrator_add_bench(storage_bench SOURCES storage_bench.cpp DEPENDS consensus::storage)
