@@ -49,6 +49,18 @@ expect_text "$page" '| Failover of a killed master | 1 | 1.40 s | 20 | 1.40 s | 
 expect_text "$work/README.md" '| Switchover, longest gap between writes | 70 ms | 70 ms |'
 expect_text "$work/README.md" 'Version 9.8.7, measured on '
 
+# fleet_program CHANGES: the leader changes so many times.
+fleet_program() {
+  program bench/fleet_bench "printf '  %s: 1234.0\n' 'leader CPU' 'leader memory' 'follower CPU' 'follower memory' \
+    'failover while 8 clients read all-instances' 'leader killed, until another node serves'
+    printf '  %s\n' 'living masters judged dead: 0.0 times' 'changes of the leader: $1 times'"
+}
+fleet_program 0.0
+expect_status 0 fleet
+expect_text "$page" '| 9,999 | 5 s | 1,234 %, 1,234 MB | 1,234 %, 1,234 MB | 1.23 s | 1.23 s |'
+fleet_program 1.0
+expect_status 1 fleet
+
 cat >"$work/hosts.log" <<'LOG'
 7: ran 2 scenarios on hosts; each of 3 servers has all 100 acknowledged rows
 7:

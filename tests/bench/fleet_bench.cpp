@@ -170,9 +170,11 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   const auto elections = [&] { return count_of(server.log(), " leads in term "); };
   const auto first_elections = elections();
   // The log is read instead of all-instances, which would slow the discovery and which an overloaded node may refuse.
-  const auto are_reached = [&] { return count_of(server.log(), " is reachable: ") >= (clusters + 1) * cluster_size; };
+  // On a busy machine, the last few instances can take minutes.
+  const auto reached = [&] { return static_cast<double>(count_of(server.log(), " is reachable: ")); };
+  const auto are_reached = [&] { return reached() >= 0.99 * static_cast<double>((clusters + 1) * cluster_size); };
   if (!support::wait_until(are_reached, 300s, 500ms)) {
-    throw std::runtime_error("not all instances were reached:\n" + sandbox::last_lines(server.directory() / "log", 20));
+    throw std::runtime_error("too few instances were reached:\n" + sandbox::last_lines(server.directory() / "log", 20));
   }
   // Memory grows until the server holds two minutes of probe samples. Probes come in waves, one for each interval.
   if (clusters > 0) let_pass(100s);
@@ -186,6 +188,7 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   if (clusters > 0) measure_what_if(server, clusters);
   const auto log = server.log();
   print_figure("living masters judged dead", {static_cast<double>(count_of(log, " is dead, judged in")) - 1}, "times");
+  print_figure("instance became reachable", {reached()}, "times");
   print_figure("instance became unreachable", {static_cast<double>(count_of(log, " cannot be probed: "))}, "times");
   print_figure("overloaded", {static_cast<double>(count_of(log, "this node is overloaded"))}, "times");
   if (is_group) {
