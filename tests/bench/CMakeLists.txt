@@ -1,4 +1,4 @@
-# Programs that print figures; ctest only tries whether one of them works. Build them with the release preset.
+# Programs that print figures; ctest tries one of them, and figures.pl. Build them with the release preset.
 function(orchestrator_add_bench name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS")
   add_executable(${name} ${arg_SOURCES})
@@ -6,6 +6,10 @@ function(orchestrator_add_bench name)
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bench")
 endfunction()
+
+add_test(NAME bench_figures COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/figures_test.sh" "${PROJECT_SOURCE_DIR}")
+set_tests_properties(bench_figures PROPERTIES LABELS docs TIMEOUT 60)
+orchestrator_set_test_targets(TESTS bench_figures TARGETS build.ninja)
 
 orchestrator_add_bench(topology_bench SOURCES topology_bench.cpp DEPENDS topology::core)
 orchestrator_add_bench(storage_bench SOURCES storage_bench.cpp DEPENDS consensus::storage)
@@ -31,16 +35,18 @@ endif()
 if(TARGET e2e_harness)
   orchestrator_add_bench(server_bench SOURCES server_bench.cpp DEPENDS e2e_harness)
   orchestrator_add_bench(fleet_bench SOURCES fleet_bench.cpp replayed_fleet.cpp
-    DEPENDS e2e_harness fmt::fmt orchestrator::boost)
-  orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness)
+    DEPENDS e2e_harness fmt::fmt test_support)
+  orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness test_support)
   orchestrator_add_bench(rebuild_bench SOURCES rebuild_bench.cpp DEPENDS failover_harness topology::mysql)
   orchestrator_add_bench(relocate_bench SOURCES relocate_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(pseudo_gtid_bench SOURCES pseudo_gtid_bench.cpp DEPENDS failover_harness)
-  orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness)
-  orchestrator_add_bench(switchover_memory_bench SOURCES switchover_memory_bench.cpp DEPENDS failover_harness)
+  orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness test_support)
+  orchestrator_add_bench(switchover_memory_bench SOURCES switchover_memory_bench.cpp
+    DEPENDS failover_harness test_support)
   orchestrator_add_long_test(switchover_memory $<TARGET_FILE:switchover_memory_bench>)
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
-    DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt)
+    DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt test_support)
+  orchestrator_add_bench(command_bench SOURCES command_bench.cpp DEPENDS e2e_harness test_support)
   orchestrator_add_bench(history_bench SOURCES history_bench.cpp provisioning/large_state.cpp
     DEPENDS failover_harness orchestrator_group orchestrator_state fmt::fmt)
   orchestrator_add_bench(provisioning_bench
