@@ -3,7 +3,8 @@ orchestrator_add_test(e2e_fencing_test LABELS e2e SOURCES attempts_test.cpp cert
   DEPENDS failover_harness TIMEOUT 180)
 orchestrator_add_test(e2e_full_master_test LABELS e2e SOURCES full_master_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_holds_test LABELS e2e SOURCES holds_test.cpp DEPENDS failover_harness TIMEOUT 300)
-orchestrator_add_test(e2e_protection_test LABELS e2e SOURCES protection_test.cpp DEPENDS failover_harness TIMEOUT 300)
+orchestrator_add_test(e2e_protection_test LABELS e2e SOURCES protection_test.cpp replica_sessions_test.cpp
+  DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_rebuild_test LABELS e2e SOURCES rebuild_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_copy_test LABELS e2e SOURCES clone_test.cpp copy_script_test.cpp DEPENDS failover_harness
   TIMEOUT 400)

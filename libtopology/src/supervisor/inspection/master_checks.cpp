@@ -14,6 +14,7 @@
 #include "policy/holds.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
+#include "supervisor/state/job_list.hpp"
 #include "supervisor/state/lease.hpp"
 #include "supervisor/state/record_keeper.hpp"
 
@@ -289,6 +290,10 @@ bool DeadReplicaSessions::update(const Topology& topology, const Node& master, c
         !intent.recovers_master || hold_on(Activity::release, master_, intent)) {
       lost = {};
     }
+  }
+  // A switchover moves replicas away, and needs the session of its candidate, so none is ended on a mere guess.
+  if (context_.jobs->changes(master_)) {
+    lost.users.clear();
   }
   return std::exchange(absent_, lost).hosts != lost.hosts && !lost.hosts.empty();
 }
