@@ -30,6 +30,7 @@ void Judge::note_shutdown(Host server) {
   const auto has_acker = [&](const Dump& dump) { return dump.is_semi_sync && world_.reaches(server, dump.replica); };
   if (std::ranges::any_of(world_.servers[server].process->dumps, has_acker)) return;
   unprotected_at_ = committing_time_;
+  if (server != writer_) return note_bypass(server);  // it has been replaced, and is not fenced yet
   for (Host node = first_node; node < host_count; ++node) {
     if (!world_.reaches(server, node) || group_.leading_voter() == nullptr) return note_bypass(server);
   }

@@ -197,6 +197,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
   if (std::exchange(record.successor, std::nullopt)) {  // an operator has chosen another master
     record.holders = {};
   }
+  record.holders.is_restored = record.holders.is_restored && record.has_term();  // a term needs a review for that
   follow_value(record.wait_count, role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0, process);
   for (const auto& note : record.notes) {
     record.wait_count.wanted =
@@ -284,8 +285,12 @@ std::string encode(ClusterRecord record, const std::string& restoration) {
 
 Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::string& restoration) {
   auto record = stored::from_text<ClusterRecord>(text);
-  if (record && std::exchange(record->restoration, {}) != restoration && !restoration.empty() && record->has_term()) {
-    record->holders.is_restored = true;
+  if (!record || std::exchange(record->restoration, {}) == restoration || restoration.empty()) {
+    return record;
+  }
+  // Under "lose" too, any member may have replaced the recorded master since the backup.
+  record->holders.is_restored = record->durability != Durability::undeclared && record->last_writer().is_valid();
+  if (record->has_term()) {
     // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
     record->started = {};
     for (auto& replica : record->replicas) {
