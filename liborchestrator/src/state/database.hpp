@@ -61,6 +61,7 @@ class Database {
   virtual ~Database() = default;
 
   [[nodiscard]] virtual Dialect dialect() const = 0;
+  // Its failure may show only in the next call.
   virtual void begin() = 0;
   // When it fails the transaction may have been committed all the same.
   virtual void commit() = 0;

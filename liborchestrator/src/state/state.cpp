@@ -64,7 +64,8 @@ Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposa
     return make_error(Errc::data_lost,
                       fmt::format("applied up to {}, and now {}", std::exchange(committed_, 0), before));
   }
-  group_version_ = version_of(store_);
+  // The version is read again unless the last transaction was committed, and the database has not changed since.
+  if (!std::exchange(is_version_known_, false) || before != committed_) group_version_ = version_of(store_);
   std::vector<Answers> answers;
   for (const auto& proposal : proposals) {
     if (proposal.index <= before) {
@@ -89,6 +90,7 @@ Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposa
   database_->commit();
   unconfirmed_.reset();
   committed_ = std::max(before, through);
+  is_version_known_ = true;
   return answers;
 }
 
@@ -122,6 +124,7 @@ Result<void> State::put_aside(std::span<const StagedRow> rows) {
 Result<void> State::finish_restore(std::uint64_t index) {
   return attempted([&] {
     committed_ = 0;
+    is_version_known_ = false;
     unconfirmed_.reset();
     annotations_.reset();
     replacement_->take_place(index);

@@ -131,7 +131,9 @@ class MysqlDatabase final : public Database {
  private:
   void connect();
   void use(std::unique_ptr<MysqlConnection> connection);
-  void begin_writing();
+  topology::mysql::ResultSet begin_writing(std::string_view query);
+  // Sends the statements of begin() in the same round trip as the query, which may be empty, and returns its result.
+  topology::mysql::ResultSet begin_with(std::string_view query);
   // Sends what waits, and these statements after it; the last result.
   topology::mysql::ResultSet send(std::string_view statements);
 
@@ -141,6 +143,7 @@ class MysqlDatabase final : public Database {
   std::unique_ptr<MysqlLease> lease_;
   std::string pending_;
   bool in_transaction_ = false;
+  bool is_begin_pending_ = false;
   bool is_view_ = false;
 };
 
@@ -189,34 +192,35 @@ topology::mysql::ResultSet MysqlDatabase::send(std::string_view statements) {
   return connection_->execute(std::move(text));
 }
 
-void MysqlDatabase::begin_writing() {
-  const auto begun = connection_->query(lease_->begin_text());
-  if (!begun.failure) return;
+topology::mysql::ResultSet MysqlDatabase::begin_writing(std::string_view query) {
+  auto begun = connection_->query(lease_->begin_text().append(query));
+  if (!begun.failure) return std::move(begun.results.back());
   lease_->refused(begun.failure->number);
   if (!options_.lease_status->is_lost()) throw connection_->failure_of(*begun.failure);
   throw DatabaseFailure{make_error(
       Errc::taken_over, fmt::format("{}: database {}", options_.connect.server.to_string(), options_.database))};
 }
 
-void MysqlDatabase::begin() {
-  pending_.clear();
-  bool begun = false;
+topology::mysql::ResultSet MysqlDatabase::begin_with(std::string_view query) {
+  is_begin_pending_ = false;
   if (connection_ && connection_->is_alive()) {
     try {
-      begin_writing();
-      begun = true;
+      return begin_writing(query);
     } catch (const DatabaseFailure& failure) {
       if (failure.error.code != make_error_code(Errc::unreachable)) throw;
     }
   }
-  if (!begun) {
-    connect();
-    begin_writing();
-  }
-  in_transaction_ = true;
+  connect();
+  return begin_writing(query);
+}
+
+void MysqlDatabase::begin() {
+  pending_.clear();
+  in_transaction_ = is_begin_pending_ = true;
 }
 
 void MysqlDatabase::commit() {
+  if (is_begin_pending_) begin_with("");
   in_transaction_ = false;
   send("COMMIT");
   lease_->committed();
@@ -224,7 +228,7 @@ void MysqlDatabase::commit() {
 
 void MysqlDatabase::roll_back() noexcept {
   pending_.clear();
-  in_transaction_ = false;
+  in_transaction_ = is_begin_pending_ = false;
   if (!connection_ || !connection_->is_alive()) return;
   try {
     send("ROLLBACK");
@@ -235,6 +239,7 @@ void MysqlDatabase::roll_back() noexcept {
 }
 
 void MysqlDatabase::run(const std::string& text, std::span<const Value> values) {
+  if (is_begin_pending_) begin_with("");
   auto statement = mysql_text(text, values);
   if (!pending_.empty() && pending_.size() + statement.size() >= longest_text_ / 2) send("DO 0");
   pending_ += statement;
@@ -245,6 +250,7 @@ void MysqlDatabase::run(const std::string& text, std::span<const Value> values) 
 std::unique_ptr<Rows> MysqlDatabase::select(const std::string& text, std::span<const Value> values,
                                             std::span<const ValueType> types) {
   const auto statement = mysql_text(text, values);
+  if (is_begin_pending_) return std::make_unique<MysqlRows>(begin_with(statement), types);
   if (connection_ && connection_->is_alive()) {
     try {
       return std::make_unique<MysqlRows>(send(statement), types);
