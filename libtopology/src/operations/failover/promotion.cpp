@@ -84,7 +84,7 @@ asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& m
     co_return make_error(Errc::query_failed, format("{} has not applied {}", successor.key(), brief(missing)));
   }
   // This shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
-  if (is_final(failover, master) && master.as_replica.state.version.is_mariadb()) {
+  if (is_final(failover, master) && master.as_replica.state.version.is_mariadb() && !successor.shows_all_grants()) {
     done = co_await successor.role.make_read_only();
   }
   if (!done) {

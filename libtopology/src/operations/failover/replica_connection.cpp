@@ -189,7 +189,7 @@ std::chrono::sys_seconds ReplicaConnection::server_start() const {
 
 std::vector<std::string> ReplicaConnection::first_queries() const {
   const auto& measured = *candidate_.instance;
-  std::vector<std::string> queries;
+  std::vector<std::string> queries(measured.version.is_mariadb() ? 1 : 0, "SHOW GRANTS");
   if (measured.version.is_mariadb() && !may_wait_for_replicas(measured)) {
     queries.push_back(mysql::binary_logs_statement().text);
   }
@@ -255,6 +255,10 @@ asio::awaitable<void> ReplicaConnection::open() {
   }
   candidate_.is_silent = false;
   server_.login_timeout = login_timeout_;
+  if (is_mariadb) {
+    const auto missing = co_await server_.ask(&mysql::ServerControl::missing_grants);
+    shows_all_grants_ = missing && missing->empty();
+  }
   // A login that is late has given up on the credentials query, which would hang again.
   if (checks_account_ && !login_error_.code &&
       (options_.credentials_query.empty() || steady_clock::now() - begun < login_timeout_)) {

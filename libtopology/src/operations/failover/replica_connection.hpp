@@ -85,6 +85,8 @@ class ReplicaConnection {
   [[nodiscard]] bool accepts_no_connection() const noexcept {
     return is_usable() && login_error_.code && !is_from_server(login_error_);
   }
+  // Whether SHOW GRANTS listed every privilege of a failover when the session began. Only MariaDB is asked.
+  [[nodiscard]] bool shows_all_grants() const noexcept { return shows_all_grants_; }
   [[nodiscard]] bool is_resumed() const noexcept { return is_resumed_; }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Its applier runs, and is not delayed on purpose.
@@ -155,6 +157,7 @@ class ReplicaConnection {
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
   Error login_error_;  // the error of the latest login, while the detector's connection is used instead
   Unread unread_ = Unread::gone;
+  bool shows_all_grants_ = false;
   bool is_resumed_ = false;
   bool was_read_only_ = false;
   bool is_being_promoted_ = false;
