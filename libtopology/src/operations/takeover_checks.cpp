@@ -217,11 +217,13 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
 
 Done check_grants(const Operation& operation, Server& server) {
   const auto missing = co_await server.ask(&ServerControl::missing_grants);
-  if (!missing || missing->empty()) {
-    co_return missing ? Result<void>() : Result<void>(missing.error());
+  if (!missing) {
+    co_return missing.error();
   }
-  co_return operation.refuse(Refusal::privileges, "privileges are missing on {}: {}", server.key(),
-                             join(*missing, "; "));
+  co_await server.read_log_start();  // so that the window need not
+  co_return missing->empty()
+      ? Result<void>()
+      : operation.refuse(Refusal::privileges, "privileges are missing on {}: {}", server.key(), join(*missing, "; "));
 }
 
 Result<void> check_master(Operation& operation, const Server& master, const Server& candidate, TakeoverPlan& plan) {
@@ -302,12 +304,12 @@ Done plan_replicas(Operation& operation, Server& master, const std::vector<Serve
 }
 
 Done plan_roles(Operation& operation, Server& master, TakeoverSetup& setup) {
-  for (auto* server : {&master, setup.candidate}) {
-    const auto granted = co_await check_grants(operation, *server);
-    if (!granted) {
-      co_return granted;
-    }
-    co_await server->read_log_start();  // so that the window need not
+  std::vector<Done> checks;
+  checks.push_back(check_grants(operation, master));
+  checks.push_back(check_grants(operation, *setup.candidate));
+  const auto granted = co_await all_of(std::move(checks));
+  if (!granted) {
+    co_return granted;
   }
   auto events = co_await find_events_to_move(operation, master, *setup.candidate);
   const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);

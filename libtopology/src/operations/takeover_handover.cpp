@@ -38,6 +38,7 @@ class Handover {
   Done check_movable(Server& sibling, ReplicationChannel channel) const;
   Task move_sibling(Server& sibling);
   Done attach_old_master();
+  Done connect_old_master();
   Task move_events();
   void note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done, std::string message);
 
@@ -169,8 +170,8 @@ Handover::Task Handover::move_sibling(Server& sibling) {
   note(Step::repoint, begun, sibling, done, "follows " + new_.key().to_string());
 }
 
-// Its role as a semi-sync source would stall its applier. MySQL blocks logins while it is switched off, so that comes
-// after the siblings have left.
+// Its role as a semi-sync source would stall its applier. MySQL takes up to a second to disable that role, and blocks
+// logins meanwhile. So the role is disabled after the siblings have left, and while the receiver connects.
 Done Handover::attach_old_master() {
   if (is_old_master_lost_) {
     old_.unlock();
@@ -191,38 +192,54 @@ Done Handover::attach_old_master() {
     co_return refusal("{} has logged transactions of its own after {}, which {} lacks; it is not made a replica",
                       old_.key(), plan_.final_position, new_.key());
   }
+  const bool swaps_roles = old_.state.semi_sync.master_enabled || plan_.restores_semi_sync;
   Changes changes{mysql::SetWriteAccess{mysql::WriteAccess::super_read_only}};
-  if (old_.state.semi_sync.master_enabled || plan_.restores_semi_sync) {
+  if (swaps_roles) {
     changes.emplace_back(mysql::SemiSyncReplica{!old_.state.lacks_semi_sync_replica});
-    changes.emplace_back(mysql::SemiSyncSource());
   }
-  changes.emplace_back(mysql::PersistRole());
   done = co_await operation_.commit(old_, std::move(changes));
-  if (done && !is_attached && !attachment_) {
+  if (!done) {
+    co_return done;
+  }
+  auto connected = Result<void>();
+  if (!is_attached) {
+    connected = co_await connect_old_master();
+  }
+  if (!connected && !old_.journaled.pending.empty()) {  // it is lost, and the journal has the rest
+    co_return connected;
+  }
+  changes.assign(swaps_roles ? 1 : 0, mysql::SemiSyncSource());
+  changes.emplace_back(mysql::PersistRole());
+  if (connected && plan_.starts_old_master) {
+    changes.emplace_back(mysql::StartThreads{plan_.channel});
+  }
+  done = co_await operation_.commit(old_, std::move(changes));
+  if (done && connected && plan_.starts_old_master) {
+    done = co_await verify_receiving(operation_, old_, plan_.channel);
+  }
+  co_return connected ? done : connected;
+}
+
+// Starts only the receiver, which needs many round trips to connect.
+Done Handover::connect_old_master() {
+  if (!attachment_) {
     auto change = attachment_for(operation_, plan_, new_);
     auto* const example = plan_.siblings.empty() ? nullptr : &operation_.server(plan_.siblings.front());
     const auto found = co_await find_account(operation_, old_, new_, example, change);
-    done = plan_.starts_old_master ? found : done;
+    if (!found && plan_.starts_old_master) {
+      co_return found;
+    }
     if (const auto* stored = old_.state.channel(plan_.channel); !found && (stored == nullptr || stored->user.empty())) {
       change.credentials.emplace();  // it gets its position now, and an account from the operator
     }
     attachment_ = std::move(change);
   }
-  if (!done) {
-    co_return done;
-  }
-  changes.clear();
-  if (!is_attached) {
-    attachment_->coordinates = plan_.start_position;
-    changes.emplace_back(*attachment_);
-  }
+  attachment_->coordinates = plan_.start_position;
+  Changes changes{*attachment_};
   if (plan_.starts_old_master) {
-    changes.emplace_back(mysql::StartThreads{plan_.channel});
+    changes.emplace_back(mysql::StartThreads{plan_.channel, mysql::ReplicationThreads::receiver});
   }
-  done = co_await operation_.commit(old_, std::move(changes));
-  if (done && plan_.starts_old_master) {
-    done = co_await verify_receiving(operation_, old_, plan_.channel);
-  }
+  const auto done = co_await operation_.commit(old_, std::move(changes));
   co_return done;
 }
 
