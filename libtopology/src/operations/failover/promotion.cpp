@@ -173,6 +173,8 @@ asio::awaitable<PromotionResult> promote(Failover& failover, ChosenReplica chose
   auto replicas = failover.replicas.candidates();
   JournalEntry entry{.step = Step::promote, .instance = master.replica->key(), .message = "opening it for writes"};
   entry.facts.emplace_back("received", master.transactions.to_string());
+  entry.facts.emplace_back(logged_fact,
+                           master.transactions.united(transactions_of(master.replica->server())).to_string());
   const bool recorded = co_await failover.context.begin(std::move(entry));
   if (!recorded) {
     co_return PromotionResult();

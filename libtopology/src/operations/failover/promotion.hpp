@@ -4,11 +4,15 @@
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "operations/failover/failover.hpp"
 
 namespace topology::recovery {
+
+// In the journal entry of a promotion: all transactions of the successor before it took writes.
+inline constexpr std::string_view logged_fact = "logged";
 
 // ---- promotion.cpp -------------------------------------------------------------------------------------------------
 

@@ -2,9 +2,11 @@
 //
 // The server that the journal names last may be writable and may have acknowledged commits, so it is not simply ranked
 // like any other replica. If its write term is stored, it remains the successor whatever has become of it. If not,
-// another replica is chosen only when the server is gone, or when the proof of durability must be made again.
+// another replica is chosen only when the server is gone, or when the proof of durability must be made again. The old
+// master continues only if it is back, and the server has taken no writes.
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "engine/write_terms.hpp"
@@ -32,6 +34,38 @@ PromotionResult::Next replace_unreachable_successor(Failover& failover, const Re
   failover.lost.former_master_uuids.push_back(successor.candidate().instance->server_uuid);
   failover.report.may_be_writable.push_back(gone);
   return PromotionResult::Next::choose;
+}
+
+// All that the server had before it could take writes. Journals of earlier releases do not have this.
+std::optional<TransactionSet> journaled_transactions(const Failover& failover, const ReplicaSession& successor) {
+  std::optional<TransactionSet> logged;
+  for (const auto& entry : failover.failure.journal) {
+    for (const auto& [name, value] : entry.facts) {
+      if (entry.step == Step::promote && name == logged_fact && entry.instance == successor.key()) {
+        const auto parsed = TransactionSet::parse(successor.candidate().instance->version.flavour, value);
+        logged = parsed ? std::optional(*parsed) : std::nullopt;
+      }
+    }
+  }
+  return logged;
+}
+
+// Without a write term, only the servers show that a successor was writable before it was lost or restarted. It loses
+// its channel and gets its replicas only after that point.
+bool was_writable(const Failover& failover, ReplicaSession& successor) {
+  const auto& server = successor.server();
+  const auto before = journaled_transactions(failover, successor);
+  if (term_of(failover.context.engine, server)) {
+    return false;
+  }
+  if (successor.is_usable()) {
+    return server.has_restarted() &&
+           (successor.channel() == nullptr || (before && !before->contains(transactions_of(server))));
+  }
+  return before && std::ranges::any_of(failover.replicas.all(), [&](const auto& replica) {
+           return replica->is_usable() && replica->names_source(successor.key()) &&
+                  !before->contains(replica->candidate().state.received);
+         });
 }
 
 }  // namespace
@@ -75,8 +109,14 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   auto& successor = *master.replica;
   co_await await_return(failover, successor);
   master.as_replica = successor.candidate();
-  if (is_writer(failover, master) && !successor.is_usable()) {
-    master.transactions = term_of(failover.context.engine, successor.server())->holders.baseline;
+  const bool has_taken_writes = was_writable(failover, successor);
+  if (has_taken_writes && !successor.is_usable()) {
+    co_await failover.liveness.check();
+  }
+  // While the old master is dead, a replica with these writes can take the place of the lost server.
+  if (!successor.is_usable() && (is_writer(failover, master) || !failover.liveness.is_dead())) {
+    master.transactions = has_taken_writes ? *journaled_transactions(failover, successor)
+                                           : term_of(failover.context.engine, successor.server())->holders.baseline;
     master.as_replica.state = observed_state(*master.as_replica.instance);
     master.as_replica = caught_up(master.as_replica, master.transactions);
     keep_failed_successor(failover, master, begun, successor.candidate().trouble);
@@ -101,6 +141,12 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   }
   if (!is_writer(failover, master)) {
     co_await failover.liveness.check();
+  }
+  if (!failover.liveness.is_dead() && has_taken_writes) {
+    // The restart has started its channel again, which would look like an operator's return to the old master.
+    [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);
+    keep_failed_successor(failover, master, begun, "it has restarted");
+    co_return PromotionResult{Next::hand_over, std::move(master)};
   }
   if (!failover.liveness.is_dead()) {
     co_return PromotionResult();

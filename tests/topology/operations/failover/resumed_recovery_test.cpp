@@ -123,6 +123,45 @@ TEST_CASE("A successor that takes writes remains the only master, even if it has
   check_one_master(topology, report);
 }
 
+TEST_CASE("A successor that has taken writes and crashed is not given up for the old master") {
+  const bool has_restarted = GENERATE(true, false);  // otherwise only its replica has the writes
+  CAPTURE(has_restarted);
+  auto topology = small_topology();
+  Recovery first;
+  first.journal.consents = 6;  // until the successor's name is in the journal
+  const auto failure = first.failure(topology);
+  REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
+  const auto chosen = first.journal.entries.back().instance;
+  auto& successor = topology[key_of(topology[1]) == chosen ? 1 : 2];
+  auto& follower = topology[key_of(topology[1]) == chosen ? 2 : 1];
+  sandbox::stop_replication(successor);
+  successor.execute("SET GLOBAL read_only = 0");
+  successor.execute("CREATE DATABASE acknowledged");
+  sandbox::stop_replication(follower);
+  sandbox::start_replication(follower, successor);
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(follower, successor); }, std::chrono::seconds(20)));
+  successor.kill();
+  if (has_restarted) {
+    successor.start();
+    successor.execute("SET GLOBAL read_only = 1");
+  }
+  // A restart is recognized only if the previous process had run for some seconds.
+  for (auto& entry : first.journal.entries) {
+    for (auto& [name, value] : entry.facts) {
+      value = name == chosen.to_string() + "/started" ? std::to_string(std::stoll(value) - 60) : value;
+    }
+  }
+
+  Recovery second;
+  second.witness.judgement = {topology::FailureVerdict::alive, "it answers"};
+  const auto report = resume(second, failure, first);
+  INFO(timeline(report));
+  CHECK(report.successor == chosen);
+  CHECK(report.has_lost_successor);
+  const auto* const column = follower.flavour() == sandbox::Flavour::mysql ? "Source_Port" : "Master_Port";
+  CHECK(replication_status(follower).text(column) == std::to_string(successor.port()));
+}
+
 TEST_CASE("A resumed recovery promotes the replica that was requested") {
   auto topology = small_topology();
   Recovery first;
