@@ -15,7 +15,7 @@ namespace topology::mysql {
 // One row with the `count` of the users' schemas, tables and views, and their `first_schema`. Check sees_all_tables().
 [[nodiscard]] std::string user_data_query();
 
-// With semi-sync, one row whose `Value` is the number of commits that wait for a replica.
+// With semi-sync, the status variables that count the waiting commits and the connected replicas.
 [[nodiscard]] std::string waiting_commits_query();
 
 // MySQL: one row with the settings that CLONE depends on.

@@ -1,4 +1,5 @@
 // Rewinds by a node: on request, and automatically.
+#include <deque>
 #include <fstream>
 
 #include "catch.hpp"
@@ -154,6 +155,29 @@ TEST_CASE("a master whose commits wait is not copied") {
   CHECK_THAT(shop.order("rebuild", {1}), Contains("cannot be copied while its commits wait"));
   CHECK_FALSE(sandbox::replication_status(shop[1]).empty());
   shop[0].kill();
+}
+
+TEST_CASE("the dry run of a copy accepts a busy master whose commits another replica acknowledges") {
+  auto plan = e2e::durable_pair(sandbox::Flavour::mariadb);
+  plan.servers = 3;
+  RewindableCluster cluster("false", plan);
+  auto& shop = cluster.shop;
+  e2e::await("both semi-sync replicas", [&] {
+    return shop[0].query("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_clients'").text("Value") == "2";
+  });
+  sandbox::stop_replication(shop[2]);
+  std::deque<e2e::Client> writers;
+  for (std::uint64_t number = 1; number <= 4; ++number) {
+    writers.emplace_back(shop.consul, "shop",
+                         e2e::ClientOptions{.lookup = e2e::ClientOptions::Lookup::after_errors,
+                                            .first_row = number * 1'000'000,
+                                            .pause_between_rows = std::chrono::milliseconds(0)});
+    REQUIRE(writers.back().makes_progress(10, std::chrono::seconds(20)));
+  }
+  for (int attempt = 0; attempt < 10; ++attempt) {
+    const auto copy = shop.server().client({"rebuild", shop[2].endpoint(), "--method", "copy", "--dry-run"});
+    REQUIRE_THAT(copy.output + copy.errors, Contains("RebuildProcesses would copy"));
+  }
 }
 
 }  // namespace

@@ -135,14 +135,24 @@ Done check_empty(Operation& operation, Server& server) {
 // A copy needs a moment in which no commit is under way. With a short timeout the commits end by themselves.
 Done check_commits_complete(Server& donor) {
   const auto role = donor.state.semi_sync;
-  if (!role.master_status || role.master_clients >= std::max(1U, role.master_wait_for_replica_count) ||
-      role.master_timeout < std::chrono::seconds(30)) {
+  if (!role.master_status || role.master_timeout < std::chrono::seconds(30)) {
     co_return Result<void>();
   }
+  // The server is asked for its replicas too: the model of a dry run counts only those that have been read.
   const auto question = mysql::waiting_commits_query();
-  const auto waiting = co_await select_rows(donor, question);
-  if (!waiting || waiting->empty() || waiting->row(0).text("Value") == "0") {
-    co_return waiting ? Result<void>() : waiting.error();
+  const auto status = co_await select_rows(donor, question);
+  if (!status) {
+    co_return status.error();
+  }
+  std::uint32_t replicas = 0;
+  std::uint32_t commits = 0;
+  for (std::size_t at = 0; at < status->size(); ++at) {
+    const auto row = status->row(at);
+    (row.text("Variable_name").ends_with("_clients") ? replicas : commits) =
+        row.number<std::uint32_t>("Value").value_or(0);
+  }
+  if (commits == 0 || replicas >= std::max(1U, role.master_wait_for_replica_count)) {
+    co_return Result<void>();
   }
   co_return refusal(
       "{} cannot be copied while its commits wait for a semi-sync replica; start another replica first, or let it "
