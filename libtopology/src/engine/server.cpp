@@ -195,6 +195,11 @@ bool Server::is_checked_process() const noexcept {
   return is_same_start(checked_start_, latest_start_);
 }
 
+std::uint32_t Server::semi_sync_clients() const noexcept {
+  const auto probed = connect_.model && instance != nullptr ? instance->semi_sync.master_clients : 0;
+  return std::max<std::uint32_t>(state.semi_sync.master_clients, probed);
+}
+
 std::uint32_t Server::first_receiver_error(const std::string& channel) const {
   const auto found = first_receiver_errors_.find(channel);
   return found == first_receiver_errors_.end() ? 0 : found->second;

@@ -51,6 +51,8 @@ class Server {
   [[nodiscard]] std::chrono::milliseconds network_time(Exchange exchange) const noexcept {
     return topology::network_time(exchange, round_trip_);
   }
+  // The model of a dry run counts only the replicas that have been read, so it uses the last probe too.
+  [[nodiscard]] std::uint32_t semi_sync_clients() const noexcept;
   [[nodiscard]] bool has_restarted() const noexcept { return has_restarted_; }
   // The session is with the process that was first read, or for which a write term was stored since.
   [[nodiscard]] bool is_checked_process() const noexcept;

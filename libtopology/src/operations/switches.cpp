@@ -45,7 +45,7 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
   if (has_semi_sync_priority(replica) && !replica.state.lacks_semi_sync_replica && !is_started(channel.io_thread)) {
     const bool acknowledges = described(operation, replica).rule != PromotionRule::must_not;
     start.insert(start.begin(), mysql::SemiSyncReplica{acknowledges});
-    if (replica.state.read_only && replica.state.semi_sync.master_clients == 0) {
+    if (replica.state.read_only && replica.semi_sync_clients() == 0) {
       start.insert(start.begin(), mysql::SemiSyncSource());  // it would stall the applier
     }
   }
@@ -335,9 +335,8 @@ Done change_role(Operation& operation, Server& server) {
   if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
     const auto possible =
         term_of(operation, server) ? operation.options.write_terms->possible_ackers(server.key()).size() : 0;
-    std::ranges::transform(
-        safety::still_commits(state, std::max<std::size_t>(possible, state.semi_sync.master_clients)),
-        std::back_inserter(operation.report.warnings), &safety::Objection::reason);
+    std::ranges::transform(safety::still_commits(state, std::max<std::size_t>(possible, server.semi_sync_clients())),
+                           std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }
   if (done && kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());

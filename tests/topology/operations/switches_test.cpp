@@ -115,6 +115,10 @@ TEST_CASE("The role and the logs of one server are changed") {
   };
   CHECK(after("enable-semi-sync-replica", 1)->semi_sync.replica_enabled);
   CHECK(after("enable-semi-sync-master", 0)->semi_sync.master_enabled);
+  // The dry run does not read the replica, and must count it all the same.
+  REQUIRE(support::wait_until([&] { return cluster.probe(0)->semi_sync.master_clients == 1; }, 20s));
+  const auto again = cluster.request("enable-semi-sync-master", 0);
+  CHECK(cluster.loop.run(topology::operations::dry_run(again, cluster.snapshot(), cluster.options)).warnings.empty());
   cluster.check_data();
   CHECK_FALSE(after("disable-semi-sync-master", 0)->semi_sync.master_enabled);
   CHECK_FALSE(after("disable-semi-sync-replica", 1)->semi_sync.replica_enabled);
