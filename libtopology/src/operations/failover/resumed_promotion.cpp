@@ -9,10 +9,12 @@
 #include <optional>
 #include <utility>
 
+#include "core/gtid_list.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/failover/promotion.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::recovery {
@@ -66,6 +68,28 @@ bool was_writable(const Failover& failover, ReplicaSession& successor) {
            return replica->is_usable() && replica->names_source(successor.key()) &&
                   !before->contains(replica->candidate().state.received);
          });
+}
+
+// The restart may have started its channel again, which would look like an operator's return to the old master. A
+// MariaDB server that has applied more of that master cannot replace it: its own writes precede these transactions in
+// its binary log, so it would never send them to the old master.
+boost::asio::awaitable<bool> detach_restarted_successor(Failover& failover, NewMaster& master) {
+  auto& successor = *master.replica;
+  if (successor.channel() == nullptr) {
+    co_return true;
+  }
+  [[maybe_unused]] const auto stopped = co_await successor.threads.stop();
+  const auto& state = successor.server().state;
+  const auto before = mariadb_position(journaled_transactions(failover, successor).value_or(TransactionSet()));
+  const auto is_applied_since = [&](const MariadbGtid& gtid) {
+    return gtid.server_id != state.server_id &&
+           gtid.sequence > before.domain(gtid.domain).value_or(MariadbGtid()).sequence;
+  };
+  if (std::ranges::any_of(gtids_of(state.binlog_state), is_applied_since)) {
+    co_return false;
+  }
+  [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);  // hand_over() reports a failure
+  co_return true;
 }
 
 }  // namespace
@@ -143,10 +167,11 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
     co_await failover.liveness.check();
   }
   if (!failover.liveness.is_dead() && has_taken_writes) {
-    // The restart has started its channel again, which would look like an operator's return to the old master.
-    [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);
-    keep_failed_successor(failover, master, begun, "it has restarted");
-    co_return PromotionResult{Next::hand_over, std::move(master)};
+    const bool is_detached = co_await detach_restarted_successor(failover, master);
+    if (is_detached) {
+      keep_failed_successor(failover, master, begun, "it has restarted");
+      co_return PromotionResult{Next::hand_over, std::move(master)};
+    }
   }
   if (!failover.liveness.is_dead()) {
     co_return PromotionResult();
