@@ -155,9 +155,10 @@ const Node* serving_master(const Topology& topology, const Cluster& cluster) {
 }
 
 // One that an earlier release has made writable, or that is left read-only, has no write term yet.
+// A takeover whose journal was in a backup may have been followed by other changes of the master.
 ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor) {
   if (record.last_writer() != successor) {
-    record.holders = {};
+    record.holders = {.is_restored = record.holders.is_restored};
   }
   record.successor = successor;
   return record;

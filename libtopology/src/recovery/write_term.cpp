@@ -67,7 +67,7 @@ class Transition {
   Result<void> operator()(const term::Return& back) {
     ++term_.number;
     term_.writer = back.predecessor;
-    holders_ = {.wait_count = back.wait_count, .baseline = holders_.baseline};
+    holders_ = {.wait_count = back.wait_count, .baseline = holders_.baseline, .is_restored = holders_.is_restored};
     for (const auto& replica : back.replicas) {
       admit(replica);
     }
