@@ -113,9 +113,9 @@ class State {
   std::unique_ptr<Database> database_;
   RecordStore store_;
   std::optional<Unconfirmed> unconfirmed_;
-  std::optional<Annotations> annotations_;    // as last read; empty when any table may have changed
-  std::uint64_t committed_ = 0;               // what the database said that it has, as an applied index
-  int group_version_ = 0;                     // valid within apply_in_transaction(), and if is_version_known_
+  std::optional<Annotations> annotations_;  // as last read; empty when any table may have changed
+  std::uint64_t committed_ = 0;             // what the database said that it has, as an applied index
+  int group_version_ = 0;                   // valid within apply_in_transaction(), and if is_version_known_
   bool is_version_known_ = false;
   std::unique_ptr<Replacement> replacement_;  // while a snapshot is being restored
 };
