@@ -181,10 +181,12 @@ const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& ser
   const auto rank = [&](const ClusterRecords::value_type& each) {
     const bool is_own = own != records_.end() && &each == &*own;
     const bool has_term = each.second.has_term();
-    return std::tuple((is_own || has_term) && context_.activities.has_work(each.first), is_own, has_term);
+    // A master that is discovered before its replicas may leave a record under an id that its cluster does not keep.
+    const bool is_in_use = std::ranges::count(topology->clusters(), each.first, &Cluster::id) > 0;
+    return std::tuple((is_own || has_term) && context_.activities.has_work(each.first), is_own, has_term, is_in_use);
   };
   for (const auto* const each : records_listing(server)) {
-    best = best == nullptr || rank(*each) > rank(*best) ? each : best;
+    best = best == nullptr || best == each || rank(*each) > rank(*best) ? each : best;
   }
   return best;
 }
