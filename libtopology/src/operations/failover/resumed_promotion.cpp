@@ -61,8 +61,10 @@ bool was_writable(const Failover& failover, ReplicaSession& successor) {
     return false;
   }
   if (successor.is_usable()) {
-    return server.has_restarted() &&
-           (successor.channel() == nullptr || (before && !before->contains(transactions_of(server))));
+    // Its channel may have fetched further transactions of the old master since the restart.
+    const bool has_written =
+        before && !originating_on(server.state, transactions_of(server).subtracted(*before)).empty();
+    return server.has_restarted() && (successor.channel() == nullptr || has_written);
   }
   return before && std::ranges::any_of(failover.replicas.all(), [&](const auto& replica) {
            return replica->is_usable() && replica->names_source(successor.key()) &&
@@ -78,14 +80,14 @@ boost::asio::awaitable<bool> detach_restarted_successor(Failover& failover, NewM
   if (successor.channel() == nullptr) {
     co_return true;
   }
-  [[maybe_unused]] const auto stopped = co_await successor.threads.stop();
+  const auto stopped = co_await successor.threads.stop();
   const auto& state = successor.server().state;
   const auto before = mariadb_position(journaled_transactions(failover, successor).value_or(TransactionSet()));
   const auto is_applied_since = [&](const MariadbGtid& gtid) {
     return gtid.server_id != state.server_id &&
            gtid.sequence > before.domain(gtid.domain).value_or(MariadbGtid()).sequence;
   };
-  if (std::ranges::any_of(gtids_of(state.binlog_state), is_applied_since)) {
+  if (!stopped || std::ranges::any_of(gtids_of(state.binlog_state), is_applied_since)) {
     co_return false;
   }
   [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);  // hand_over() reports a failure
