@@ -123,14 +123,20 @@ Done restore_roles(Operation& operation, Server& master, const std::vector<Serve
   const auto will_acknowledge = [](const Server* each) {
     return each->is_read() && each->state.semi_sync.replica_enabled && has_started_receiver(each->state);
   };
-  const bool can_commit = master.state.semi_sync.available && !master.state.lacks_semi_sync_source &&
-                          std::ranges::count_if(replicas, will_acknowledge) >= count;
+  const auto ackers = static_cast<std::uint32_t>(std::ranges::count_if(replicas, will_acknowledge));
   const auto term = term_of(operation, master);
-  const bool must_wait = known.durability == Durability::wait && (!term || term->holders.wait_count > 0);
+  // As after a failover, a new writer waits only for the replicas that it has.
+  const bool is_successor = term && term->writer != master.key();
+  const bool can_commit =
+      master.state.semi_sync.available && !master.state.lacks_semi_sync_source && ackers >= (is_successor ? 1 : count);
+  const bool must_wait =
+      !is_successor && known.durability == Durability::wait && (!term || term->holders.wait_count > 0);
   auto done = Result<void>();
   if (has_lost_role(master.state, known) && (can_commit || must_wait)) {
-    mysql::Change role = *known.semi_sync;
-    done = co_await operation.attempt(master, std::move(role));
+    auto role = *known.semi_sync;
+    role.wait_for_replica_count = is_successor ? std::min(count, ackers) : count;
+    mysql::Change change = std::move(role);
+    done = co_await operation.attempt(master, std::move(change));
   }
   co_return done;
 }

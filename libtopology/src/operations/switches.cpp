@@ -243,10 +243,11 @@ Done prepare_reopening(Operation& operation, Server& server) {
   const auto warnings = operation.report.warnings;
   done = check_writer(operation, server);  // a term is not undone, so nothing may refuse after it
   operation.report.warnings = warnings;
-  if (done) {
-    done = co_await restore_roles(operation, server, replicas, known);
+  if (!done || (writer.is_read() && !writer.state.read_only)) {
+    co_return done;
   }
-  if (done && (!writer.is_read() || writer.state.read_only)) {
+  done = co_await restore_roles(operation, server, replicas, known);
+  if (done) {
     done = co_await store_reopening(operation, server, replicas, known, operation.ports.record_holders);
   }
   co_return done;

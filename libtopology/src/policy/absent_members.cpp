@@ -3,9 +3,22 @@
 
 #include "core/format.hpp"
 #include "policy/overdue_probe.hpp"
+#include "recovery/assessment.hpp"
 #include "topology/problems.hpp"
 
 namespace topology::supervisor {
+namespace {
+
+// A replica that does not answer is shown below its last known source, which may come from a backup. It does not count
+// if the successor has continued the old master's history.
+bool has_no_replica_left(const Node& old, const Node& successor, const Topology& topology) {
+  const auto answers = [&](NodeIndex index) { return topology.node(index).observation->check.last_check_valid; };
+  const auto history = [](const Node& node) { return recovery::logged_by(recovery::observed_state(*node.instance())); };
+  return old.replicas.empty() ||
+         (std::ranges::none_of(old.replicas, answers) && history(successor).contains(history(old)));
+}
+
+}  // namespace
 
 MemberNote& file_note(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster) {
   auto& note = notes[server];
@@ -118,7 +131,8 @@ std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node&
     const auto* const node = view.find(key);
     const auto* const seen = node == nullptr ? nullptr : node->instance();
     if (seen == nullptr || node->observation->check.last_check_valid || seen->read_only || seen->is_replica() ||
-        !seen->semi_sync.master_status || !node->replicas.empty() || view.note_on(key).deposed) {
+        !seen->semi_sync.master_status || !has_no_replica_left(*node, master, *view.topology) ||
+        view.note_on(key).deposed) {
       continue;
     }
     // No recovery has this uid, so the server is treated like one whose recovery has been purged.

@@ -27,8 +27,8 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
 [[nodiscard]] bool is_remnant(const Cluster& cluster, const FleetView& view);
 
 // The members that `master` has replaced under a write term without a recorded recovery: by SQL, or before a restore.
-// They do not answer, were last seen as semi-sync masters, and have no replica left. Such a server can complete no
-// commit, so a fence costs its clients nothing.
+// They do not answer, were last seen as semi-sync masters, and have no replica that answers. The write term names
+// another server, so any commit that they complete is one outside the cluster.
 [[nodiscard]] std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master,
                                                            const FleetView& view);
 

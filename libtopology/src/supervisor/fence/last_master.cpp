@@ -18,15 +18,20 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& conte
   const auto index = view.topology->find(server);
   const auto* const recorded = context.keeper->record_of(server);
   const bool is_recorded = recorded != nullptr && recorded->second.last_writer() == server;
+  const bool has_term = recorded != nullptr && recorded->second.has_term();
   // A write term names its writer, even if an interrupted switchover has given that server a source.
-  if (!index || (view.topology->node(*index).master && !(is_recorded && recorded->second.has_term()))) {
-    return {};
+  recovery::ReadOnlyMaster known;
+  if (index && (!view.topology->node(*index).master || (is_recorded && has_term))) {
+    Finding finding;
+    finding.key = server;
+    finding.cluster.id = is_recorded ? recorded->first : view.topology->cluster_of(view.topology->node(*index)).id;
+    const auto& detector = context.monitor.detector();
+    known = read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
   }
-  Finding finding;
-  finding.key = server;
-  finding.cluster.id = is_recorded ? recorded->first : view.topology->cluster_of(view.topology->node(*index)).id;
-  const auto& detector = context.monitor.detector();
-  return read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
+  if (has_term) {  // any member that replaces the writer inherits its role
+    known.semi_sync = last_source_role(recorded->second);
+  }
+  return known;
 }
 
 std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& member, Context& context) {
