@@ -66,6 +66,8 @@ class Takeover {
   void note_transactions();
   Done close();
   Done make_read_only(Clock::time_point limit);
+  Done poll_candidate();
+  Done await_candidate();
   Done pause_for_hooks();
   Done connect_old_master(BinlogCoordinates start);
   [[nodiscard]] bool connects_before_lock() const {
@@ -96,6 +98,7 @@ class Takeover {
   Clock::time_point deadline_{};  // of the window
   Clock::time_point confirmed_at_{};
   bool holds_lock_ = false;
+  Result<std::optional<TransactionSet>> polled_ = std::optional<TransactionSet>();  // what the candidate has applied
 };
 
 // The session of the lock has read both along with taking it.
@@ -167,8 +170,37 @@ Done Takeover::make_read_only(Clock::time_point limit) {
   }
   if (done && setup_.needs_lock && !std::exchange(holds_lock_, true)) {
     Changes lock{mysql::LockCommits()};
-    done = co_await operation_.apply(master_, std::move(lock), limit);
+    std::vector<Done> parts;
+    parts.push_back(operation_.apply(master_, std::move(lock), limit));
+    if (plan_.by_gtid) {
+      note_transactions();
+      parts.push_back(poll_candidate());
+    }
+    done = co_await all_of(std::move(parts));
   }
+  co_return done;
+}
+
+// Runs while the lock is taken, which saves a round trip unless a privileged session commits after read_only. The
+// interval is short because a failed lock waits for it.
+Done Takeover::poll_candidate() {
+  auto wanted = plan_.logged_transactions;
+  auto target = position();
+  const auto applied = co_await poll_applied(operation_, candidate_, std::move(target), 100ms);
+  if (!applied) {
+    polled_ = applied.error();
+  } else if (*applied) {
+    polled_ = std::move(wanted);
+  }
+  co_return Result<void>();
+}
+
+Done Takeover::await_candidate() {
+  auto done = polled_ ? Result<void>() : Result<void>(polled_.error());
+  if (done && *polled_ != plan_.logged_transactions) {
+    done = co_await wait_until_applied(operation_, candidate_, position(), deadline_);
+  }
+  polled_ = std::optional<TransactionSet>();
   co_return done;
 }
 
@@ -192,7 +224,7 @@ Done Takeover::close() {
   operation_.step(Step::fence, begun, master_.key(), "is read-only at " + plan_.final_position.to_string());
   begun = Clock::now();
   if (done) {
-    done = co_await wait_until_applied(operation_, candidate_, position(), deadline_);
+    done = co_await await_candidate();
   }
   if (done) {
     operation_.step(Step::apply, begun, candidate_.key(), "has all transactions of " + master_.key().to_string());
