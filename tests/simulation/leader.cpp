@@ -106,10 +106,15 @@ asio::awaitable<void> Leader::store_topology() {
   ++group_.topology_version;
 }
 
-// Like Publishing, it follows a master that no recovery has published.
+// Like Publishing, it follows a master that no recovery has published, unless the store names a rival.
 void Leader::publish_live_master() {
+  const auto& stored = group_.published;
+  const auto probe = discovery_->observation(stored);
+  const bool is_rival = probe && probe->check.last_check_valid && !probe->instance->read_only &&
+                        !probe->instance->is_replica() && !supervisor_->is_replaced(stored);
   for (const auto& master : orchestrator::masters_to_publish(*discovery_->topology())) {
-    if (master.alias == "shop" && group_.can_commit(term_)) group_.published = master.key;
+    if (master.alias == "shop" && !is_rival && !supervisor_->is_replaced(master.key) && group_.can_commit(term_))
+      group_.published = master.key;
   }
   for (const auto& [cluster, replica] : supervisor_->stream_replicas()) {
     if (group_.can_commit(term_)) group_.stream = server_at(replica.hostname);

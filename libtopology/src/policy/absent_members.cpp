@@ -3,19 +3,56 @@
 
 #include "core/format.hpp"
 #include "policy/overdue_probe.hpp"
+#include "policy/read_only_masters.hpp"
 #include "recovery/assessment.hpp"
 #include "topology/problems.hpp"
+#include "topology/recovery/rejoin.hpp"
 
 namespace topology::supervisor {
 namespace {
+
+bool has_continued(const Node& successor, const Node& old) {
+  const auto state = [](const Node& node) { return recovery::observed_state(*node.instance()); };
+  return recovery::find_extra_transactions(state(old), state(successor)).empty();
+}
 
 // A replica that does not answer is shown below its last known source, which may come from a backup. It does not count
 // if the successor has continued the old master's history.
 bool has_no_replica_left(const Node& old, const Node& successor, const Topology& topology) {
   const auto answers = [&](NodeIndex index) { return topology.node(index).observation->check.last_check_valid; };
-  const auto history = [](const Node& node) { return recovery::logged_by(recovery::observed_state(*node.instance())); };
-  return old.replicas.empty() ||
-         (std::ranges::none_of(old.replicas, answers) && history(successor).contains(history(old)));
+  return old.replicas.empty() || (std::ranges::none_of(old.replicas, answers) && has_continued(successor, old));
+}
+
+// A restored term may name a master that has been replaced since and was never fenced. It can complete no commit, and
+// another member has all of its transactions and commits with a semi-sync replica. If each has transactions that the
+// other lacks, nothing shows which were acknowledged, and an operator chooses.
+const Node* working_successor_of(const Node& master, const ClusterRecord& record, const FleetView& view) {
+  const auto& role = master.instance()->semi_sync;
+  if (!record.holders.is_restored || !role.master_status || role.master_clients > 0) {
+    return nullptr;
+  }
+  const auto unseen = unseen_successor_of(master, record, *view.topology);
+  const auto* const node = unseen ? view.current_probe(unseen->key) : nullptr;
+  const auto acknowledges = [&](NodeIndex index) { return recovery::is_acknowledging(view.topology->node(index)); };
+  const bool commits = node != nullptr && !node->instance()->read_only && !node->instance()->is_replica() &&
+                       node->instance()->semi_sync.master_status && std::ranges::any_of(node->replicas, acknowledges);
+  return commits && has_continued(*node, master) ? node : nullptr;
+}
+
+// No recovery has this uid, so the server is treated like one whose recovery has been purged.
+DeposedMaster deposed_unseen(const Node& old, const Node& successor, const ClusterId& cluster, const FleetView& view) {
+  auto uid = format("unseen:{}:{}", old.key(), old.observation->check.last_seen.time_since_epoch().count());
+  DeposedMaster deposed{.key = old.key(),
+                        .recovery_uid = std::move(uid),
+                        .cluster_id = cluster,
+                        .successor = successor.key(),
+                        .identity = identity_of(*old.instance()),
+                        .successor_identity = identity_of(*successor.instance()),
+                        .rival_since = view.now};
+  for (const auto replica : successor.replicas) {
+    deposed.followers.push_back(view.topology->node(replica).key());
+  }
+  return deposed;
 }
 
 }  // namespace
@@ -127,25 +164,17 @@ std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node&
   if (!record.has_term() || record.last_writer() != master.key() || record.members.size() <= cluster.members.size()) {
     return masters;
   }
+  if (const auto* const successor = working_successor_of(master, record, view)) {
+    masters.push_back(deposed_unseen(master, *successor, cluster.id, view));
+    return masters;
+  }
   for (const auto& key : record.members) {
     const auto* const node = view.find(key);
     const auto* const seen = node == nullptr ? nullptr : node->instance();
-    if (seen == nullptr || node->observation->check.last_check_valid || seen->read_only || seen->is_replica() ||
-        !seen->semi_sync.master_status || !has_no_replica_left(*node, master, *view.topology) ||
-        view.note_on(key).deposed) {
-      continue;
-    }
-    // No recovery has this uid, so the server is treated like one whose recovery has been purged.
-    auto uid = format("unseen:{}:{}", key, node->observation->check.last_seen.time_since_epoch().count());
-    auto& old = masters.emplace_back(DeposedMaster{.key = key,
-                                                   .recovery_uid = std::move(uid),
-                                                   .cluster_id = cluster.id,
-                                                   .successor = master.key(),
-                                                   .identity = identity_of(*seen),
-                                                   .successor_identity = identity_of(*master.instance()),
-                                                   .rival_since = view.now});
-    for (const auto replica : master.replicas) {
-      old.followers.push_back(view.topology->node(replica).key());
+    if (seen != nullptr && !node->observation->check.last_check_valid && !seen->read_only && !seen->is_replica() &&
+        seen->semi_sync.master_status && has_no_replica_left(*node, master, *view.topology) &&
+        !view.note_on(key).deposed) {
+      masters.push_back(deposed_unseen(*node, master, cluster.id, view));
     }
   }
   return masters;

@@ -28,7 +28,8 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
 
 // The members that `master` has replaced under a write term without a recorded recovery: by SQL, or before a restore.
 // They do not answer, were last seen as semi-sync masters, and have no replica that answers. The write term names
-// another server, so any commit that they complete is one outside the cluster.
+// another server, so any commit that they complete is one outside the cluster. If the term has been restored, the
+// result may instead be `master` itself, which cannot commit beside a member that does.
 [[nodiscard]] std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master,
                                                            const FleetView& view);
 

@@ -97,14 +97,14 @@ Departure describe_unseen_successor(const ClusterRecord& record, const Node& mas
   if (!successor) {
     return {};
   }
-  return {
-      std::move(successor->problem),
-      master.instance()->read_only
-          ? format("choose between {} and {}; there, use reset-replica if it has a source, and set-writeable "
-                   "--accept-data-loss",
-                   master.key(), successor->key)
-          : format("if {} is the master, use set-read-only on {}; otherwise forget it", successor->key, master.key()),
-      conditional({master.instance()->read_only ? "set-writeable" : "set-read-only", master.key()})};
+  return {std::move(successor->problem),
+          master.instance()->read_only
+              ? format("choose between {} and {}; there, use reset-replica if it has a source, and set-writeable "
+                       "--accept-data-loss",
+                       master.key(), successor->key)
+              : format("if {} is the master, stop {} or use set-read-only there; otherwise forget {}", successor->key,
+                       master.key(), successor->key),
+          conditional({master.instance()->read_only ? "set-writeable" : "set-read-only", master.key()})};
 }
 
 }  // namespace
