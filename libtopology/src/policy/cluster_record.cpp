@@ -121,6 +121,8 @@ bool ClusterRecord::change_weak_term(const recovery::TermEvent& event) {
                                         : confirm != nullptr ? confirm->writer
                                                              : last_writer()};
   forced.is_forced = true;
+  // If the successor is lost before its next probe, its predecessor's last transactions must not look errant.
+  forced.baseline = open == nullptr ? TransactionSet() : open->baseline;
   return forced.writer != last_writer() && change_term(forced);
 }
 

@@ -110,8 +110,8 @@ struct ClusterRecord {
   [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }
   // Errors: those of recovery::next().
   [[nodiscard]] Result<void> change_term(const recovery::TermEvent& event);
-  // The rule without Durability::wait: the term is only the writer and the number, and no opening is refused. Returns
-  // whether the writer has changed.
+  // The rule without Durability::wait: the term is only the writer, its baseline and the number, and no opening is
+  // refused. Returns whether the writer has changed.
   bool change_weak_term(const recovery::TermEvent& event);
   // For an event that cannot be refused. Returns whether the term has changed.
   bool observe(const recovery::TermEvent& event);
