@@ -23,7 +23,8 @@ struct Move {
   std::span<const Contender* const> readable;
   std::vector<Contender> above;  // the dead server, then its master if that is among the servers
   TransactionSet needed{};
-  bool master_needs_replica = false;  // for semi-sync
+  bool is_master_waiting = false;     // for a semi-sync replica
+  bool master_needs_replica = false;  // and this one can acknowledge
 };
 
 using Condition = std::string (*)(const Contender&, const Move&);
@@ -72,8 +73,8 @@ Move make_move(const LostMaster& dead, const Contender& replica, std::span<const
   for (const auto& server : servers) {
     if (server.state.key == move.master) {
       const auto ackers = static_cast<std::size_t>(std::ranges::count_if(readable, acknowledges));
-      move.master_needs_replica =
-          replica.state.semi_sync.replica_enabled && !safety::still_commits(server.state, ackers).empty();
+      move.is_master_waiting = !safety::still_commits(server.state, ackers).empty();
+      move.master_needs_replica = move.is_master_waiting && replica.state.semi_sync.replica_enabled;
       move.above.push_back(server);
     }
   }
@@ -139,6 +140,20 @@ std::string lacks_transactions(const Contender& server, const Move& move) {
              : format("lacks {} that {} has", describe_missing(move.needed, present), move.replica.state.key);
 }
 
+// The dead server is known only by its last probe, and may have replaced its master since. That master can complete no
+// commit until it gets a replica, and would then continue without the transactions of its successor.
+std::string may_have_been_replaced(const Contender& server, const Move& move) {
+  if (server.state.key != move.master || !move.is_master_waiting ||
+      server.state.semi_sync.master_timeout < endless_semi_sync_timeout) {
+    return "";
+  }
+  const auto unknown = originating_on(move.above.front().state,
+                                      move.replica.state.received.subtracted(transactions_of(server.state, move)));
+  return unknown.empty() ? ""
+                         : format("its commits wait for a replica, and {} may have replaced it: it lacks {}",
+                                  move.dead.key, brief(unknown));
+}
+
 // An applier that runs without a delay empties the relay log before the move. MySQL keeps that of a delayed one.
 std::string would_lose_relay_log(const Contender& server, const Move& move) {
   const auto* channel = source_channel(move.replica.state, move.dead);
@@ -152,8 +167,8 @@ std::string would_lose_relay_log(const Contender& server, const Move& move) {
 
 // "" when the server can be the replica's source.
 std::string find_obstacle(const Contender& server, const Move& move) {
-  for (const Condition condition :
-       {is_no_relative, is_unfit_sibling, lacks_transactions, cannot_be_followed, would_lose_relay_log}) {
+  for (const Condition condition : {is_no_relative, is_unfit_sibling, lacks_transactions, cannot_be_followed,
+                                    may_have_been_replaced, would_lose_relay_log}) {
     if (auto reason = condition(server, move); !reason.empty()) {
       return reason;
     }

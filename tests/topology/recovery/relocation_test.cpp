@@ -161,6 +161,32 @@ TEST_CASE("A replica's own writes keep it from no source") {
   CHECK(tree.source() == "db2");
 }
 
+TEST_CASE("A master that waits without limit gets no replica of a server that may have replaced it") {
+  Tree tree;
+  for (const auto number : {2, 3, 4}) {
+    tree.db(number).trouble = "timeout";
+  }
+  auto& role = tree.db(9).state.semi_sync;
+  role.master_enabled = role.master_status = true;
+  role.master_timeout = topology::endless_semi_sync_timeout;
+  tree.db(9).state.read_only = false;
+  CHECK(tree.source() == "db9");
+
+  tree.db(5).state.received = tree.db(5).state.executed = mysql(all + "," + uuid(1) + ":1-2");
+  CHECK(tree.source().empty());
+  CHECK(tree.reason(9).starts_with("its commits wait for a replica, and db1:3306 may have replaced it"));
+
+  SECTION("but a master with a semi-sync replica does") {
+    tree.db(2).trouble.clear();
+    tree.db(2).state.semi_sync.replica_status = true;
+    tree.db(2).state.log_bin = false;
+  }
+  SECTION("and so does one with a timeout") {
+    role.master_timeout = std::chrono::seconds(10);
+  }
+  CHECK(tree.source() == "db9");
+}
+
 TEST_CASE("A replica without a binary log is moved like any other") {
   Tree tree;
   tree.db(5).state.log_bin = tree.db(5).state.log_replica_updates = false;
