@@ -235,12 +235,8 @@ asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publi
   co_return stored;
 }
 
-asio::awaitable<state::Result<void>> LeaderServices::prepare_promotion(topology::operations::Request request) {
+asio::awaitable<state::Result<void>> LeaderServices::raise_epochs() {
   state::Result<void> stored;
-  const auto trial = co_await supervisor_->dry_run(std::move(request));
-  if (trial.report.error.code) {
-    co_return stored;
-  }
   if (auto commands = publishing_->routing().renew_epoch_origin(); !commands.empty()) {
     stored = co_await apply_as_leader(state_, std::move(commands));
   }

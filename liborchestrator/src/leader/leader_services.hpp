@@ -52,9 +52,8 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] topology::Discovery& discovery() { return *discovery_; }
   [[nodiscard]] Recorder& recorder() { return *recorder_; }
   [[nodiscard]] Publishing& publishing() { return *publishing_; }
-  // Raises the epochs of the publishing commands, whose targets may be shared with another group. A promotion that
-  // would be refused raises nothing, because the targets must go on accepting that group.
-  [[nodiscard]] boost::asio::awaitable<state::Result<void>> prepare_promotion(topology::operations::Request request);
+  // Raises the epochs of the publishing commands, whose targets may be shared with another group.
+  [[nodiscard]] boost::asio::awaitable<state::Result<void>> raise_epochs();
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
 
  private:

@@ -24,6 +24,9 @@ class LeaderOperations final : public api::Operations {
       const topology::InstanceKey& server) const override;
 
  private:
+  static boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> promote(
+      std::shared_ptr<LeaderServices> services, topology::operations::Request request);
+
   LeaderServicesNow leader_services_;
 };
 
