@@ -142,6 +142,14 @@ std::vector<Server*> Operation::replicas_of(const InstanceKey& master) {
   return replicas;
 }
 
+std::vector<Server*> Operation::known_servers() {
+  std::vector<Server*> servers;
+  for (auto& [key, each] : servers_) {
+    servers.push_back(&each);
+  }
+  return servers;
+}
+
 Task Operation::read_all(const std::vector<Server*>& servers) {
   std::vector<Task> tasks;
   for (auto* each : servers) {

@@ -53,6 +53,8 @@ class Operation {
   [[nodiscard]] Server& source_of(const ReplicationChannel& channel) { return server(options.resolve(channel.source)); }
   // The direct replicas that the topology knows.
   [[nodiscard]] std::vector<Server*> replicas_of(const InstanceKey& master);
+  // Those that the journal names, and any that have been used since.
+  [[nodiscard]] std::vector<Server*> known_servers();
   // In parallel; see Server::is_read().
   [[nodiscard]] boost::asio::awaitable<void> read_all(const std::vector<Server*>& servers);
 

@@ -5,6 +5,7 @@
 
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 namespace {
@@ -91,6 +92,34 @@ InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
 std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member) {
   const auto& terms = operation.options.write_terms;
   return terms ? terms->find(member.key()) : std::nullopt;
+}
+
+boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation, std::vector<Server*> servers,
+                                                                     const Server* successor) {
+  const auto term = servers.empty() ? std::nullopt : term_of(operation, *servers.front());
+  if (!term || !term->holders.is_restored) {
+    co_return std::nullopt;
+  }
+  auto unread = servers;
+  std::erase_if(unread, [](const Server* each) { return each->is_read() || each->has_failed(); });
+  co_await operation.read_all(unread);
+  for (const auto* member : servers) {
+    const bool is_expected =
+        member->key() == term->writer || (member == successor && member->is_read() && !member->state.read_only);
+    const auto probe = operation.options.write_terms->last_probe(member->key());
+    if (is_expected || (!member->is_read() && !probe)) {
+      continue;
+    }
+    const auto origin = member->is_read() ? member->state : recovery::observed_state(*probe);
+    const auto has_its_writes = [&](const Server* each) {
+      const auto since = transactions_of(*each).united(each->state.received).subtracted(term->holders.baseline);
+      return each->is_read() && !recovery::originating_on(origin, since).empty();
+    };
+    if (std::ranges::any_of(servers, has_its_writes)) {
+      co_return member->key();
+    }
+  }
+  co_return std::nullopt;
 }
 
 Done change_term(Operation& operation, const Server& member, recovery::TermEvent event) {

@@ -45,6 +45,12 @@ namespace operations {
 // The name that write terms use for the source of a channel.
 [[nodiscard]] InstanceKey known_name(const Operation& operation, const InstanceKey& source);
 [[nodiscard]] std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member);
+// For resumed work. A journal from a backup may be older than a change of the master, and must then be neither finished
+// nor undone. Returns a member that has written since the restored term began, as far as `servers` show. The intended
+// `successor` does not count while it takes writes. Reads the servers only if the term has been restored.
+[[nodiscard]] boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation,
+                                                                                   std::vector<Server*> servers,
+                                                                                   const Server* successor);
 // A dry run stores nothing.
 [[nodiscard]] Done change_term(Operation& operation, const Server& member, recovery::TermEvent event);
 

@@ -88,8 +88,6 @@ class ReplicaConnection {
   // Whether SHOW GRANTS listed every privilege of a failover when the session began. Only MariaDB is asked.
   [[nodiscard]] bool shows_all_grants() const noexcept { return shows_all_grants_; }
   [[nodiscard]] bool is_resumed() const noexcept { return is_resumed_; }
-  // Its source has changed since an earlier leader journaled it.
-  [[nodiscard]] bool has_left_prior_source() const noexcept { return is_resumed_ && touched_.source; }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Its applier runs, and is not delayed on purpose.
   [[nodiscard]] bool is_applying() const noexcept;

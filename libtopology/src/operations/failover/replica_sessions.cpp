@@ -8,7 +8,6 @@
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
-#include "engine/write_terms.hpp"
 #include "recovery/following.hpp"
 
 namespace topology::recovery {
@@ -267,14 +266,11 @@ asio::awaitable<void> ReplicaSessions::thaw() {
   }
   co_await refresh();
   const auto* const other = other_master();
-  // A journal from a backup may precede a promotion. The old master would commit again if it got its replicas back.
-  const auto term = term_of(context_.engine, context_.engine.server(lost_.key));
-  const bool is_restored = term && term->holders.is_restored;
   std::vector<Task> tasks;
   for (const auto& replica : all_) {
     const bool is_taken_over =
         other != nullptr && (replica->is_promoted_by_others() || replica->names_source(other->key()));
-    if (replica->is_changed() && !is_taken_over && !(is_restored && replica->has_left_prior_source())) {
+    if (replica->is_changed() && !is_taken_over) {
       tasks.push_back(thaw(*replica));
     }
   }
