@@ -102,6 +102,8 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
 RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const Node& master, const FleetView& view) {
   const auto& topology = *view.topology;
   auto record = records_[cluster.id];
+  const bool was_restored = record.holders.is_restored;
+  bool is_adopted = false;
   const auto is_promoting_it = [&](const auto& each) {
     return each.second.successor == master.key() && (context_.activities.must_wait(Work::record_update, each.first) ||
                                                      (each.second.has_term() && !record.has_term()));
@@ -140,15 +142,15 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    record = is_promoted || (record.has_term() && record.successor == master.key())
-                 ? inherited(std::move(record), master.key())
-                 : ClusterRecord{.members = record.members,
-                                 .notes = record.notes,
-                                 .term_number = record.term_number + 1,
-                                 .source = record.source,
-                                 .undeclared_sources = record.undeclared_sources,
-                                 .log_starts = record.log_starts,
-                                 .stream = record.stream};
+    is_adopted = !is_promoted && !(record.has_term() && record.successor == master.key());
+    record = is_adopted ? ClusterRecord{.members = record.members,
+                                        .notes = record.notes,
+                                        .term_number = record.term_number + 1,
+                                        .source = record.source,
+                                        .undeclared_sources = record.undeclared_sources,
+                                        .log_starts = record.log_starts,
+                                        .stream = record.stream}
+                        : inherited(std::move(record), master.key());
     record.events = std::move(moved);
   }
   if (record.master != master.key() || record.started == std::chrono::sys_seconds()) {
@@ -160,6 +162,8 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       record.has_former_source && (master.instance()->is_replica() || view.current_probe(master.key()) == nullptr);
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), context_.policy.durability(cluster));
+  // After a restore, this server may itself have been replaced.
+  record.holders.is_restored = record.holders.is_restored || (is_adopted && was_restored);
   const auto is_changing = [&](const InstanceKey& replica) { return view.changed_at(replica) == SystemTime::max(); };
   records_[cluster.id] =
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);

@@ -4,11 +4,29 @@
 #include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "engine/operation.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/read_only_masters.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
+namespace {
+
+// A semi-sync replica would let the writer of a restored term commit without the transactions of its successor.
+Result<void> check_not_replaced(const ClusterRecord& record, const FleetView& view) {
+  const auto* const writer = record.holders.is_restored ? view.find(record.last_writer()) : nullptr;
+  if (writer == nullptr || writer->instance() == nullptr || writer->instance()->read_only) {
+    return {};
+  }
+  const auto successor = unseen_successor_of(*writer, record, *view.topology);
+  if (!successor) {
+    return {};
+  }
+  return operations::refusal("{} gets no semi-sync replica: {}; see status", writer->key(), successor->problem);
+}
+
+}  // namespace
 
 namespace asio = boost::asio;
 
@@ -253,6 +271,12 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
     const auto stored = co_await store_writer(cluster, std::move(event));
     co_return stored;
   }
+  const auto* const admit = std::get_if<recovery::term::Admit>(&event);
+  if (admit != nullptr) {
+    if (auto allowed = check_not_replaced(record, context_.view()); !allowed) {
+      co_return allowed;
+    }
+  }
   auto* const open = std::get_if<recovery::term::Open>(&event);
   const bool is_reopening = open != nullptr && open->writer == record.last_writer();
   if (open != nullptr) {
@@ -264,7 +288,6 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   if (auto changed = record.change_term(event); !changed) {
     co_return changed;
   }
-  const auto* const admit = std::get_if<recovery::term::Admit>(&event);
   if (admit != nullptr) {
     admitted_at_[admit->replica.key] = operations::Clock::now();
   }
