@@ -96,8 +96,9 @@ std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Ser
 
 boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation, std::vector<Server*> servers,
                                                                      const Server* successor) {
-  const auto term = servers.empty() ? std::nullopt : term_of(operation, *servers.front());
-  if (!term || !term->holders.is_restored) {
+  const auto& terms = operation.options.write_terms;
+  const auto term = terms && !servers.empty() ? terms->find_restored(servers.front()->key()) : std::nullopt;
+  if (!term) {
     co_return std::nullopt;
   }
   auto unread = servers;
@@ -106,7 +107,7 @@ boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& 
   for (const auto* member : servers) {
     const bool is_expected =
         member->key() == term->writer || (member == successor && member->is_read() && !member->state.read_only);
-    const auto probe = operation.options.write_terms->last_probe(member->key());
+    const auto probe = terms->last_probe(member->key());
     if (is_expected || (!member->is_read() && !probe)) {
       continue;
     }

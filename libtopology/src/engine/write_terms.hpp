@@ -15,6 +15,8 @@ class WriteTerms {
 
   // Nothing unless the cluster has Durability::wait, and has been seen with a master.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
+  // Under Durability::lose too. Nothing unless the record comes from a backup, and its writer has not been confirmed.
+  [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const = 0;
   // Returns when the resulting term is stored. Without Durability::wait it stores only a new writer, and does not fail.
   // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
   [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;

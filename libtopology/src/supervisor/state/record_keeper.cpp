@@ -219,6 +219,19 @@ std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member)
   return found == nullptr ? std::nullopt : std::optional(found->second.term());
 }
 
+std::optional<recovery::WriteTerm> RecordKeeper::find_restored(const InstanceKey& member) const {
+  const auto* const found = record_of(member);
+  if (found == nullptr || !found->second.holders.is_restored) {
+    return std::nullopt;
+  }
+  auto term = found->second.term();
+  // Without Durability::wait, only a promotion sets the baseline. Earlier masters' transactions are no later writes.
+  if (const auto writer = last_probe(term.writer); !found->second.has_term() && writer && !writer->is_replica()) {
+    term.holders.baseline = term.holders.baseline.united(recovery::logged_by(recovery::observed_state(*writer)));
+  }
+  return term;
+}
+
 // The replicas that a successor already has acknowledge without being moved. Those that do not answer are left out if
 // the others explain all its clients.
 void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
