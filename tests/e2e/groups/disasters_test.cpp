@@ -1,4 +1,5 @@
 // Backup, restore and refound with real nodes, each followed by a failover.
+#include <array>
 #include <filesystem>
 #include <fstream>
 
@@ -101,6 +102,49 @@ TEST_CASE("A restored group promotes no replica under Durability wait until it h
   CHECK_FALSE(shop.is_writable(1));
   require_done(group.client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
   CHECK(shop.is_writable(1));
+}
+
+TEST_CASE("A failover in a backup is abandoned if its successor has taken writes since") {
+  e2e::SupervisedCluster shop(
+      {.semi_sync = sandbox::SemiSync::on, .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
+      {{"Clusters", R"([{"Match": "*", "Durability": "lose"}])"}}, e2e::SupervisedCluster::Nodes::three);
+  auto& group = shop.group();
+  const auto is_protected = [&] { return e2e::contains(group.client({"status"}).output, "semi-sync  yes"); };
+  REQUIRE(support::wait_until(is_protected, deadline));
+  require_done(group.client({"-c", "register-candidate", "-i", shop[1].endpoint(), "-R", "prefer"}));
+  // The locks hold the failover after it has stopped the receivers.
+  auto locks = std::array{shop[1].connect(sandbox::root_account()), shop[2].connect(sandbox::root_account())};
+  for (auto& session : locks) session.execute("LOCK TABLES app.written READ");
+  shop[0].execute("ALTER TABLE app.written COMMENT 'last'");
+  shop[0].kill();
+  REQUIRE(logs(shop.server(), "receivers are stopped"));
+  const auto file = (group[0].directory() / "backup").string();
+  require_done(group.client({"-c", "backup", "--file", file}));
+  for (auto& session : locks) session.execute("UNLOCK TABLES");
+  REQUIRE(shop.publishes(1));
+  shop[1].execute("CREATE DATABASE later");
+  REQUIRE(support::wait_until([&] { return !shop[2].query("SHOW DATABASES LIKE 'later'").rows.empty(); }, deadline));
+
+  group.kill_all();
+  shop[1].freeze();
+  for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
+  require_done(group.command(2, {"restore", file}));
+  group.start();
+  CHECK(logs(shop.server(), "this recovery is abandoned"));
+  INFO(shop.server().log());
+  REQUIRE_FALSE(shop.is_writable(2));
+  SECTION("The successor returns") {
+    shop[1].thaw();
+    CHECK(shop.publishes(1));
+    CHECK(shop.is_writable(1));
+    CHECK_FALSE(shop.is_writable(2));
+  }
+  SECTION("The successor is gone for good") {
+    shop[1].kill();
+    require_done(group.client({"reset-replica", shop[2].endpoint(), "--accept-data-loss"}));
+    require_done(group.client({"set-writeable", shop[2].endpoint(), "--accept-data-loss"}));
+    CHECK(shop.publishes(2));
+  }
 }
 
 TEST_CASE_METHOD(Installation, "Old members that return together join the refounded node and never act") {
