@@ -98,7 +98,6 @@ class Trial {
       fault_.freezes ? shop_[fault_.victim].freeze() : shop_[fault_.victim].kill();
       absent_ = {shop_[fault_.victim].endpoint()};
     }
-    is_struck_at_opening_ = e2e::contains(reached(), "SET GLOBAL read_only = 0");
     std::filesystem::remove(gate_);
     return reached();
   }
@@ -193,11 +192,15 @@ class Trial {
   [[nodiscard]] bool is_left_alone() const {
     return fault_.semi_sync == SemiSync::on && server_count() == 2 && fault_.victim != leader;
   }
-  // While the candidate is being opened, the takeover itself settles on the survivor.
-  [[nodiscard]] bool must_fail_over() const { return rightful_master_ == fault_.victim && !is_struck_at_opening_; }
+  // If the old master is lost after its last confirmation, the takeover still promotes the candidate.
+  [[nodiscard]] bool must_fail_over() const {
+    const bool is_promoted = is_answered() && e2e::contains(answer_.get(), R"("IsPromoted":true)");
+    return rightful_master_ == fault_.victim && !(fault_.victim == old_master && is_promoted);
+  }
   // An opened candidate can log a commit that is never acknowledged. It must then be rebuilt.
   [[nodiscard]] bool has_victim_diverged() const {
-    return is_struck_at_opening_ && e2e::contains(first_leader_.log(), "then use rebuild");
+    const auto log = first_leader_.log();
+    return e2e::contains(log, "was lost while it was made writable") && e2e::contains(log, "then use rebuild");
   }
   [[nodiscard]] bool is_answered() const { return answer_.wait_for(0s) == std::future_status::ready; }
   [[nodiscard]] bool has_succeeded() const { return is_answered() && e2e::contains(answer_.get(), R"("End":"done")"); }
@@ -222,7 +225,6 @@ class Trial {
   std::deque<e2e::Client> clients_;
   std::set<std::string> absent_;
   std::size_t rightful_master_ = old_master;
-  bool is_struck_at_opening_ = false;
   bool is_victim_back_ = false;
 };
 

@@ -71,6 +71,16 @@ recovery::RecoveryReport as_recovery(const InstanceKey& master, const operations
   return result;
 }
 
+// Nothing keeps a co-master read-only after a restart. One that its successor could not reach at the end may have been
+// lost, so it stays on the fence list until it has been read again.
+bool has_rejoined(const InstanceKey& master, const operations::Report& report) {
+  const auto leaves_ring_open = [](const recovery::StepReport& each) {
+    return each.step == recovery::Step::forget_source && each.failed;
+  };
+  return std::ranges::count(report.replicas, master, &operations::ReplicaResult::key) > 0 &&
+         !(report.is_co_master && std::ranges::any_of(report.steps, leaves_ring_open));
+}
+
 TransactionSet handed_over_in(const std::string& operation_journal) {
   const auto saved = operations::decode_journal(operation_journal);
   return saved && saved->takeover ? saved->takeover->final_transactions : TransactionSet();
@@ -207,9 +217,11 @@ void TakeoverRecord::note_role(const operations::Report& report) const {
   auto& discovery = context_.discovery;
   const auto handed_over = handed_over_in(operation_journal_);
   discovery.amend(*report.successor, [&](Instance& successor) {
-    const auto executed = TransactionSet::parse(Flavour::mysql, successor.executed_gtid_set);
-    if (executed && !handed_over.empty() && handed_over.mysql() != nullptr) {
-      successor.executed_gtid_set = executed->united(handed_over).to_string();
+    // Not united(), which keeps only the newest GTID of a MariaDB domain instead of one for each server.
+    auto& logged = successor.version.is_mariadb() ? successor.gtid_binlog_state : successor.executed_gtid_set;
+    const auto listed = (logged.empty() ? "" : logged + ",") + handed_over.to_string();
+    if (const auto both = TransactionSet::parse(successor.version.flavour, listed); both && !handed_over.empty()) {
+      logged = both->to_string();
     }
     successor.read_only = successor.super_read_only = false;
     std::erase_if(successor.channels, [&](const ReplicationChannel& channel) {
@@ -242,8 +254,7 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   auto result = as_recovery(finding_.key, report);
   result.uid = journal_.recovery().uid;
   result.epoch = *epoch;
-  const bool has_rejoined = std::ranges::count(report.replicas, finding_.key, &operations::ReplicaResult::key) > 0;
-  if (has_rejoined) {
+  if (has_rejoined(finding_.key, report)) {
     journal_.add_last_step(settlement_remark({.key = finding_.key, .recovery_uid = result.uid}, Settlement::rejoined,
                                              format("{} replicates from its successor", finding_.key)));
   }
