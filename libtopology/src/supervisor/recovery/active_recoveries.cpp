@@ -238,7 +238,8 @@ asio::awaitable<HookOutcome> ActiveRecoveries::admit_during(ClusterId cluster, R
   activities_.recovery_in(cluster)->hook = std::move(hook);
   auto outcome = co_await std::move(hooks);
   activities_.recovery_in(cluster)->hook.reset();
-  co_await context_.jobs->preempt(cluster);
+  const InstanceKey none;  // a takeover of the failed server has ended before the recovery began
+  co_await context_.jobs->preempt(cluster, none);
   co_return outcome;
 }
 
@@ -280,7 +281,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   if (!waiter && self->unfinished_attempts_.count(finding.cluster.id) > 1) {
     co_await pause_for(unfinished_retry_pause);
   }
-  const bool was_taken_over = co_await self->context_.jobs->preempt(finding.cluster.id);
+  const bool was_taken_over = co_await self->context_.jobs->preempt(finding.cluster.id, finding.key);
   running.keeps_writer = false;
   if (was_taken_over && !recovery.unfinished) {
     self->activities_.end_recovery(finding.cluster.id);

@@ -142,9 +142,12 @@ asio::awaitable<bool> JobList::cancel(std::list<JobPtr> jobs) {
   co_return was_taken_over;
 }
 
-asio::awaitable<bool> JobList::preempt(ClusterId cluster) {
+// Until a takeover has attached the old master, the topology may show its successor in a cluster with another id.
+asio::awaitable<bool> JobList::preempt(ClusterId cluster, InstanceKey failed) {
   auto jobs = jobs_;
-  jobs.remove_if([&](const JobPtr& job) { return !job->locks.clusters.contains(cluster); });
+  jobs.remove_if([&](const JobPtr& job) {
+    return !job->locks.clusters.contains(cluster) && !(job->is_takeover() && job->locks.exclusive.contains(failed));
+  });
   const bool was_taken_over = co_await cancel(std::move(jobs));
   co_await await_probes(std::move(cluster));
   co_return was_taken_over;

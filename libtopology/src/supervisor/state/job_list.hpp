@@ -36,7 +36,7 @@ class JobList {
   void give_way_to(UrgentWork work, const ClusterId& cluster, const InstanceKey& master);
   // Both end operations, and return true if a takeover had to be finished instead.
   boost::asio::awaitable<bool> cancel(std::list<JobPtr> jobs);
-  boost::asio::awaitable<bool> preempt(ClusterId cluster);
+  boost::asio::awaitable<bool> preempt(ClusterId cluster, InstanceKey failed);
 
  private:
   boost::asio::awaitable<void> await_probes(ClusterId cluster);
