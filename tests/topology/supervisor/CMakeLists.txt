@@ -1,6 +1,6 @@
 # The supervisor without a node. These tests also run under AddressSanitizer in CI, so they link libtopology only.
 orchestrator_add_test(certificate_settlement_test LABELS unit SOURCES certificate_settlement_test.cpp lease_test.cpp
-  dead_replica_sessions_test.cpp
+  dead_replica_sessions_test.cpp job_list_test.cpp
   DEPENDS topology::supervisor orchestrator::net)
 target_include_directories(certificate_settlement_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology"
   "${PROJECT_SOURCE_DIR}/libtopology/src")
