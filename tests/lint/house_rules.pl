@@ -39,6 +39,23 @@ sub check_awaits {
   }
 }
 
+# g++ 12 makes a default argument inside the caller's co_await, and destroys the members of an aggregate twice there.
+# These types have no destructor, or are no aggregates.
+my $safe_default = qr/^(?:\w+View|JoinOptions|FenceOptions|BeforeCommand|HookPort::Show|std::optional<.*>)$/;
+
+sub check_defaults {
+  my ($code) = @_;
+  while ($code =~ /\bawaitable<[^;{}()]*>\s+[\w:]+(\((?:[^()]++|(?1))*\))/g) {
+    my ($start, $parameters) = ($-[1], $1);
+    while ($parameters =~ /([\w:]+(?:<[^=]*>)?)&?\s+\w+ = [\w:]*\{/g) {
+      my ($offset, $type) = ($-[0], $1);
+      report(CoAwait::line_at($code, $start + $offset), 'co_await-default',
+        "g++ 12 may destroy this default $type twice; let the caller pass a named value")
+        if $type !~ $safe_default;
+    }
+  }
+}
+
 sub check_text {
   my ($text, $code) = @_;
   my $lines = ($text =~ tr/\n//);
@@ -93,6 +110,7 @@ sub check_file {
   check_name($file =~ m{([^/]+)$});
   check_text($text, $code);
   check_awaits($code);
+  check_defaults($code);
   check_owners($code);
   check_descriptions($code);
   return $text;
