@@ -107,6 +107,10 @@ struct ClusterRecord {
 
   // The write term is stored in the fields that earlier releases read.
   [[nodiscard]] bool has_term() const noexcept { return durability == Durability::wait && last_writer().is_valid(); }
+  // Whether last_writer() outranks the topology, which may not have shown a successor as the master yet.
+  [[nodiscard]] bool names_writer() const noexcept {
+    return has_term() || (durability == Durability::lose && successor);
+  }
   [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }
   // Errors: those of recovery::next().
   [[nodiscard]] Result<void> change_term(const recovery::TermEvent& event);

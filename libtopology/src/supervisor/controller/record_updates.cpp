@@ -186,7 +186,7 @@ void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& 
 void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
   const auto& record = view.record_of(cluster);
   const auto& topology = *view.topology;
-  const auto index = record.has_term() || record.is_standby() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto index = record.names_writer() || record.is_standby() ? topology.find(record.last_writer()) : std::nullopt;
   const auto* const writer = index ? &topology.node(*index) : nullptr;
   if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
     context_.discovery.discover_later(writer->key());  // the detector does not tell of its return

@@ -41,6 +41,11 @@ bool is_rejection(const Error& error) {
          error.code == Errc::unsupported;
 }
 
+// The promotion could not remove the successor's channel, so that channel is no sign of an operator's decision.
+bool has_leftover_channel(const ClusterRecord& record, const InstanceKey& successor) {
+  return record.durability != Durability::undeclared && record.has_former_source && record.last_writer() == successor;
+}
+
 }  // namespace
 
 OldMasterWatch::OldMasterWatch(Context& context, DeposedMaster master, CertificateSettlement::Watched watched)
@@ -298,7 +303,9 @@ asio::awaitable<bool> OldMasterWatch::is_master_again(const ServerState& state) 
     co_return false;
   }
   auto peers = master_.followers;
-  peers.insert(peers.begin(), master_.successor);
+  if (!may_watch() || !has_leftover_channel(context_.view().record_of(master_.cluster_id), master_.successor)) {
+    peers.insert(peers.begin(), master_.successor);
+  }
   peers.resize(std::min(peers.size(), most_peers));
   const auto deadline = steady_clock::now() + std::max(peers_timeout, 2 * login_time_);
   for (const auto& peer : peers) {
