@@ -94,6 +94,11 @@ std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Ser
   return terms ? terms->find(member.key()) : std::nullopt;
 }
 
+std::optional<recovery::WriteTerm> declared_term_of(const Operation& operation, const Server& member) {
+  const auto& terms = operation.options.write_terms;
+  return terms ? terms->find_declared(member.key()) : std::nullopt;
+}
+
 boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation, std::vector<Server*> servers,
                                                                      const Server* successor) {
   const auto& terms = operation.options.write_terms;

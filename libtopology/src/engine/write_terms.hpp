@@ -15,6 +15,8 @@ class WriteTerms {
 
   // Nothing unless the cluster has Durability::wait, and has been seen with a master.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
+  // The same, also under Durability::lose. There, only the writer and the baseline of its promotion are maintained.
+  [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_declared(const InstanceKey& member) const = 0;
   // Under Durability::lose too. Nothing unless the record comes from a backup, and its writer has not been confirmed.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const = 0;
   // Returns when the resulting term is stored. Without Durability::wait it stores only a new writer, and does not fail.
@@ -47,6 +49,8 @@ namespace operations {
 // The name that write terms use for the source of a channel.
 [[nodiscard]] InstanceKey known_name(const Operation& operation, const InstanceKey& source);
 [[nodiscard]] std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member);
+// See WriteTerms::find_declared().
+[[nodiscard]] std::optional<recovery::WriteTerm> declared_term_of(const Operation& operation, const Server& member);
 // For resumed work. A journal from a backup may be older than a change of the master, and must then be neither finished
 // nor undone. Returns a member that has written since the restored term began, as far as `servers` show. The intended
 // `successor` does not count while it takes writes. Reads the servers only if the term has been restored.

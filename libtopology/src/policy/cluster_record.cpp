@@ -292,7 +292,7 @@ Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::st
     return record;
   }
   // Under "lose" too, any member may have replaced the recorded master since the backup.
-  record->holders.is_restored = record->durability != Durability::undeclared && record->last_writer().is_valid();
+  record->holders.is_restored = record->names_writer();
   if (record->has_term()) {
     // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
     record->started = {};

@@ -109,7 +109,7 @@ struct ClusterRecord {
   [[nodiscard]] bool has_term() const noexcept { return durability == Durability::wait && last_writer().is_valid(); }
   // Whether last_writer() outranks the topology, which may not have shown a successor as the master yet.
   [[nodiscard]] bool names_writer() const noexcept {
-    return has_term() || (durability == Durability::lose && successor);
+    return durability != Durability::undeclared && last_writer().is_valid();
   }
   [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }
   // Errors: those of recovery::next().

@@ -348,8 +348,8 @@ std::vector<Repair> finish_promotion(const ClusterState& state) {
     return {};
   }
   const auto& node = *writer;
-  // A write term or a standby's record names the master, wherever the channel has put that in the topology.
-  if ((record.has_term() || record.is_standby()) && record.has_former_source &&
+  // The record names the master, wherever the channel has put that in the topology.
+  if ((record.names_writer() || record.is_standby()) && record.has_former_source &&
       node.observation->check.last_check_valid && source_of(node) &&
       std::ranges::binary_search(record.members, view.topology->node(*source_of(node)).key())) {
     return {unfinished_promotion(node, record, view)};

@@ -2,8 +2,8 @@
 //
 // A step is the moment before a statement that changes a database server, or after one that sets read_only. Steps are
 // counted while the file $STATEMENT_GATE exists. At the step whose number it contains, the statement is written to
-// $STATEMENT_GATE.reached, and the thread waits until the first file is removed. If a word follows the number, only
-// steps with that word count.
+// $STATEMENT_GATE.reached, and the thread waits until the first file is removed. If text follows the number, only
+// steps with that text count.
 #include <dlfcn.h>
 
 #include <algorithm>
@@ -27,9 +27,10 @@ bool is_change(std::string_view statement) {
 void step(const std::string& gate, const std::string& description) {
   static int count = 0;
   int wanted = 0;
-  std::string word;
-  std::ifstream(gate) >> wanted >> word;
-  count = wanted == 0 ? 0 : count + (description.find(word) == std::string::npos ? 0 : 1);
+  std::string text;
+  std::ifstream file(gate);
+  std::getline(file >> wanted >> std::ws, text);
+  count = wanted == 0 ? 0 : count + (description.find(text) == std::string::npos ? 0 : 1);
   if (wanted > 0 && count >= wanted) {
     count = 0;
     std::ofstream(gate + ".reached") << description << '\n';

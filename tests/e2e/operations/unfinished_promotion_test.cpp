@@ -1,4 +1,4 @@
-// Kills the successor of a failover while its old channel is being removed, under Durability "lose".
+// Kills the successor of a failover just after it has become writable, under Durability "lose".
 #include <filesystem>
 #include <fstream>
 
@@ -11,10 +11,11 @@ namespace {
 using namespace std::chrono_literals;
 
 TEST_CASE("a successor that crashes before its promotion has ended becomes the master when it returns") {
+  const auto flavour = GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql);
   const sandbox::TemporaryDirectory directory;
   const std::string gate = directory.path() / "gate";
   e2e::SupervisedCluster shop(
-      {.flavour = sandbox::Flavour::mysql,
+      {.flavour = flavour,
        .servers = 2,
        .semi_sync = sandbox::SemiSync::on,
        .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
@@ -25,21 +26,25 @@ TEST_CASE("a successor that crashes before its promotion has ended becomes the m
   auto& node = shop.server();
   REQUIRE(support::wait_until([&] { return e2e::contains(node.client({"status"}).output, "semi-sync  yes"); }, 30s));
 
-  std::ofstream(gate) << "1 RESET\n";
+  std::ofstream(gate) << "1 SET GLOBAL read_only = 0\n";
   shop[0].kill();
   REQUIRE(support::wait_until([&] { return std::filesystem::exists(gate + ".reached"); }, 30s));
-  REQUIRE(shop.is_writable(1));
+  shop[1].execute("SET GLOBAL read_only = 0");  // the statement takes effect, and its answer is lost
   shop[1].execute("CREATE DATABASE later");
-  if (GENERATE(false, true)) {  // the statement takes effect, and its answer is lost
-    shop[1].execute("RESET REPLICA ALL");
-  }
+  CHECK(shop[1].query("SHOW REPLICA STATUS").rows.empty());  // a restart would start that channel again
   shop[1].kill();
   std::filesystem::remove(gate);
-  REQUIRE(support::wait_until([&] { return e2e::contains(node.log(), "has taken the place of"); }, 30s));
+  REQUIRE(support::wait_until(
+      [&] {
+        const auto log = node.log();
+        return e2e::contains(log, "has taken the place of") || e2e::contains(log, "is not replaced");
+      },
+      30s));
 
   // The old master starts writable, as its option file says.
-  shop.cluster().start(1);
   shop.cluster().start(0);
+  CHECK(support::wait_until([&] { return !shop.is_writable(0); }, 30s));
+  shop.cluster().start(1);
   e2e::ClusterState state;
   const auto is_whole = [&] {
     state = e2e::look_at(shop.cluster(), shop[1].endpoint(), {});

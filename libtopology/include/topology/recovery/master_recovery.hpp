@@ -56,7 +56,8 @@ struct RecoveryOptions {
   // Must not block or throw.
   std::function<void(Contender&)> renew = [](Contender&) {};
   // Called once the successor is promoted, before it is published and the other replicas are moved: the moment to begin
-  // fencing the old master. May be empty. Must not block or throw.
+  // fencing the old master. May be empty. Must not block or throw. With `write_terms`, the successor may be final
+  // before it is writable, and the call comes then.
   std::function<void(const RecoveryReport&)> on_promoted = {};
   // For MySQL without gtid_mode=ON. Without markers only replicas at exactly the successor's position follow it.
   PseudoGtid pseudo_gtid = {};

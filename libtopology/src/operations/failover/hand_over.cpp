@@ -76,12 +76,16 @@ asio::awaitable<bool> HandOver::run() {
 }
 
 HandOver::Task HandOver::put_in_service() {
+  // The fence of the old master must not wait for a successor that has stopped answering.
+  if (failover_.options.on_promoted) {
+    auto report = failover_.report;
+    report.successor = successor_.key();
+    report.end = RecoveryEnd::recovered;
+    failover_.options.on_promoted(report);
+  }
   is_promoted_ = co_await finish_promotion(failover_, master_);
   if (!is_promoted_) {
     co_return;
-  }
-  if (failover_.options.on_promoted) {
-    failover_.options.on_promoted(failover_.report);
   }
   std::vector<Task> tasks;
   if (is_writable()) {

@@ -2,9 +2,9 @@
 //
 // The replica has caught up, and no replica acknowledges to the old master. The journal names the replica first, so
 // that a later leader knows which server may take writes. Replication is stopped next, then semi-sync is configured,
-// so that the first commit is protected, and then the write term is stored. That is the point of no return: promote()
-// ends there, so that the replicas are moved while finish_promotion() turns read_only off. In a cluster without a write
-// term, a promotion can fail until the server is writable, so promote() does that too.
+// so that the first commit is protected, and then the new writer is stored. That is the point of no return: promote()
+// ends there, so that the replicas are moved while finish_promotion() turns read_only off. In a cluster without a
+// declared durability, a promotion can fail until the server is writable, so promote() does that too.
 #include "operations/failover/promotion.hpp"
 
 #include <algorithm>
@@ -80,7 +80,7 @@ asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& m
     co_return done;
   }
   if (const auto missing = master.transactions.subtracted(transactions_of(server));
-      is_final(failover, master) && !missing.empty() && !failover.policy.accept_any_loss) {
+      keeps_write_term(failover, master) && !missing.empty() && !failover.policy.accept_any_loss) {
     co_return make_error(Errc::query_failed, format("{} has not applied {}", successor.key(), brief(missing)));
   }
   // This shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
@@ -205,18 +205,22 @@ asio::awaitable<bool> finish_promotion(Failover& failover, NewMaster& master) {
 }
 
 bool is_writer(const Failover& failover, const NewMaster& master) {
-  const auto term = term_of(failover.context.engine, master.replica->server());
+  const auto term = declared_term_of(failover.context.engine, master.replica->server());
   return term && term->writer == master.replica->key();
 }
 
 bool is_final(const Failover& failover, const NewMaster& master) {
-  return master.as_replica.state.read_only && term_of(failover.context.engine, master.replica->server());
+  return master.as_replica.state.read_only && declared_term_of(failover.context.engine, master.replica->server());
+}
+
+bool keeps_write_term(const Failover& failover, const NewMaster& master) {
+  return is_final(failover, master) && term_of(failover.context.engine, master.replica->server());
 }
 
 bool is_listed(const Failover& failover, const NewMaster& master, const ReplicaSession& replica) {
   const auto term = term_of(failover.context.engine, master.replica->server());
   // A dry run stores no term.
-  const auto& holders = is_writer(failover, master) ? term->holders : failover.report.holders;
+  const auto& holders = term && term->writer == master.replica->key() ? term->holders : failover.report.holders;
   return term && std::ranges::count(holders.replicas, replica.key(), &ReplicaProcess::key) > 0;
 }
 

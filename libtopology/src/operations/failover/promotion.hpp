@@ -16,10 +16,12 @@ inline constexpr std::string_view logged_fact = "logged";
 
 // ---- promotion.cpp -------------------------------------------------------------------------------------------------
 
-// Whether the stored write term names the server.
+// Whether the cluster has a declared durability, and its record names the server as the writer.
 [[nodiscard]] bool is_writer(const Failover& failover, const NewMaster& master);
-// Whether the promotion stores a write term, after which no other replica is tried.
+// Whether no other replica is tried once the promotion has stored the server as the writer.
 [[nodiscard]] bool is_final(const Failover& failover, const NewMaster& master);
+// Whether such a promotion is also bound by the write term of Durability::wait.
+[[nodiscard]] bool keeps_write_term(const Failover& failover, const NewMaster& master);
 // Whether the write term lists the replica, which must then follow with the semi-sync role.
 [[nodiscard]] bool is_listed(const Failover& failover, const NewMaster& master, const ReplicaSession& replica);
 // Makes the server writable if its promotion is pending. False if this node may no longer act.
@@ -32,8 +34,8 @@ boost::asio::awaitable<void> await_return(Failover& failover, ReplicaSession& se
 boost::asio::awaitable<void> confirm_read_only(Failover& failover, ReplicaSession& server);
 void report_promoted(Failover& failover, const NewMaster& master, RecoveryContext::Clock::time_point begun,
                      std::string message);
-// A server that fails after its write term was stored may have acknowledged commits. The other replicas follow it, and
-// it is then recovered like any failed master.
+// A server that fails after it was stored as the writer may have acknowledged commits. The other replicas follow it,
+// and it is then recovered like any failed master.
 void keep_failed_successor(Failover& failover, const NewMaster& master, RecoveryContext::Clock::time_point begun,
                            const std::string& cause);
 

@@ -1,7 +1,7 @@
 // Continues a promotion that an earlier leader has journaled.
 //
 // The server that the journal names last may be writable and may have acknowledged commits, so it is not simply ranked
-// like any other replica. If its write term is stored, it remains the successor whatever has become of it. If not,
+// like any other replica. If is_writer() holds, it remains the successor whatever has become of it. If not,
 // another replica is chosen only when the server is gone, or when the proof of durability must be made again. The old
 // master continues only if it is back, and the server has taken no writes.
 #include <algorithm>
@@ -52,12 +52,12 @@ std::optional<TransactionSet> journaled_transactions(const Failover& failover, c
   return logged;
 }
 
-// Without a write term, only the servers show that a successor was writable before it was lost or restarted. It loses
-// its channel and gets its replicas only after that point.
+// Without a declared durability, only the servers show that a successor was writable before it was lost or restarted.
+// It loses its channel and gets its replicas only after that point.
 bool was_writable(const Failover& failover, ReplicaSession& successor) {
   const auto& server = successor.server();
   const auto before = journaled_transactions(failover, successor);
-  if (term_of(failover.context.engine, server)) {
+  if (declared_term_of(failover.context.engine, server)) {
     return false;
   }
   if (successor.is_usable()) {
@@ -141,8 +141,9 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   }
   // While the old master is dead, a replica with these writes can take the place of the lost server.
   if (!successor.is_usable() && (is_writer(failover, master) || !failover.liveness.is_dead())) {
-    master.transactions = has_taken_writes ? *journaled_transactions(failover, successor)
-                                           : term_of(failover.context.engine, successor.server())->holders.baseline;
+    master.transactions = has_taken_writes
+                              ? *journaled_transactions(failover, successor)
+                              : declared_term_of(failover.context.engine, successor.server())->holders.baseline;
     master.as_replica.state = observed_state(*master.as_replica.instance);
     master.as_replica = caught_up(master.as_replica, master.transactions);
     keep_failed_successor(failover, master, begun, successor.candidate().trouble);

@@ -42,7 +42,7 @@ std::uint32_t count_semi_sync_replicas(const Failover& failover, const NewMaster
   const auto own = master.replica->candidate().semi_sync_replicas;
   const bool is_serving = !before.read_only && before.semi_sync.master_status;
   const auto count = moved + (is_serving ? own : std::min(own, before.semi_sync.master_clients));
-  if (count > 0 || !is_final(failover, master)) {
+  if (count > 0 || !keeps_write_term(failover, master)) {
     return count;
   }
   // Commits wait until a repair has enabled the role of these replicas.

@@ -41,11 +41,6 @@ bool is_rejection(const Error& error) {
          error.code == Errc::unsupported;
 }
 
-// The promotion could not remove the successor's channel, so that channel is no sign of an operator's decision.
-bool has_leftover_channel(const ClusterRecord& record, const InstanceKey& successor) {
-  return record.durability != Durability::undeclared && record.has_former_source && record.last_writer() == successor;
-}
-
 }  // namespace
 
 OldMasterWatch::OldMasterWatch(Context& context, DeposedMaster master, CertificateSettlement::Watched watched)
@@ -298,14 +293,12 @@ asio::awaitable<bool> OldMasterWatch::is_master_again(const ServerState& state) 
     return record.last_writer() != master_.key && (record.successor || record.has_former_source);
   };
   if (const auto& terms = context_.policy.operations.write_terms;
-      may_watch() && terms && terms->find(master_.successor) &&
+      may_watch() && terms && terms->find_declared(master_.successor) &&
       (state.read_only || is_unfinished(context_.view().record_of(master_.cluster_id)))) {
     co_return false;
   }
   auto peers = master_.followers;
-  if (!may_watch() || !has_leftover_channel(context_.view().record_of(master_.cluster_id), master_.successor)) {
-    peers.insert(peers.begin(), master_.successor);
-  }
+  peers.insert(peers.begin(), master_.successor);
   peers.resize(std::min(peers.size(), most_peers));
   const auto deadline = steady_clock::now() + std::max(peers_timeout, 2 * login_time_);
   for (const auto& peer : peers) {

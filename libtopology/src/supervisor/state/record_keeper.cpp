@@ -219,6 +219,11 @@ std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member)
   return found == nullptr ? std::nullopt : std::optional(found->second.term());
 }
 
+std::optional<recovery::WriteTerm> RecordKeeper::find_declared(const InstanceKey& member) const {
+  const auto* const found = record_of(member);
+  return found != nullptr && found->second.names_writer() ? std::optional(found->second.term()) : std::nullopt;
+}
+
 std::optional<recovery::WriteTerm> RecordKeeper::find_restored(const InstanceKey& member) const {
   const auto* const found = record_of(member);
   if (found == nullptr || !found->second.holders.is_restored) {

@@ -49,6 +49,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   std::function<Durability(const Cluster&)> declared_durability;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
+  [[nodiscard]] std::optional<recovery::WriteTerm> find_declared(const InstanceKey& member) const override;
   [[nodiscard]] std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
   void begin_interruption(const ReplicaProcess& replica) override;
