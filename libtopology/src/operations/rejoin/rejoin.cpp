@@ -109,6 +109,33 @@ recovery::ExtraTransactions extra_of(Operation& operation, const Server& old_mas
   return extra;
 }
 
+bool has_running_channel(const ServerState& server, const std::string& name) {
+  const auto* const channel = server.channel(name);
+  return channel != nullptr && (is_started(channel->io_thread) || is_started(channel->sql_thread));
+}
+
+// Ends all that could add transactions to the server, and reads it. A MySQL applier goes on, because a change of the
+// source keeps the relay log only then; what it will apply counts as executed.
+Done hold_still(Operation& operation, Server& server, const std::string& channel) {
+  using Threads = mysql::ReplicationThreads;
+  const bool is_mariadb = server.state.version.is_mariadb();
+  auto done = Result<void>();
+  if (!recovery::refuses_writes(server.state)) {
+    done = co_await operation.fence(server);
+  }
+  if (done && has_running_channel(server.state, channel)) {
+    Changes stop{mysql::StopThreads{channel, is_mariadb ? Threads::both : Threads::receiver}};
+    done = co_await operation.apply(server, std::move(stop));
+  }
+  if (done) {
+    done = co_await server.read();
+  }
+  if (done && has_running_channel(server.state, channel)) {
+    server.state.executed = server.state.received;
+  }
+  co_return done;
+}
+
 }  // namespace
 
 Done check_joining(Operation& operation, Server& server, Server& master) {
@@ -240,11 +267,9 @@ Done rejoin(Operation& operation, Server& old_master) {
   auto attachment = co_await plan_attachment(operation, old_master, new_master);
   done = attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error();
   // Nothing may be written between the last comparison and the change.
-  if (done && !recovery::refuses_writes(old_master.state)) {
-    done = co_await operation.fence(old_master);
-    if (done) {
-      done = co_await old_master.read();
-    }
+  if (done && (!recovery::refuses_writes(old_master.state) ||
+               has_running_channel(old_master.state, attachment->change.channel))) {
+    done = co_await hold_still(operation, old_master, attachment->change.channel);
     if (done) {
       done = co_await compare_masters(operation, old_master, new_master);
     }
