@@ -91,7 +91,7 @@ std::string unclonable_tables_query() {
 
 std::string waiting_commits_query() {
   return "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_wait_sessions', "
-         "'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_master_clients', 'Rpl_semi_sync_source_clients')";
+         "'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_master_yes_tx', 'Rpl_semi_sync_source_yes_tx')";
 }
 
 std::string describe_unclonable(const ResultSet& tables) {

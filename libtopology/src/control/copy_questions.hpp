@@ -15,7 +15,7 @@ namespace topology::mysql {
 // One row with the `count` of the users' schemas, tables and views, and their `first_schema`. Check sees_all_tables().
 [[nodiscard]] std::string user_data_query();
 
-// With semi-sync, the status variables that count the waiting commits and the connected replicas.
+// With semi-sync, the status variables that count the waiting and the acknowledged commits.
 [[nodiscard]] std::string waiting_commits_query();
 
 // MySQL: one row with the settings that CLONE depends on.

@@ -157,6 +157,27 @@ TEST_CASE("a master whose commits wait is not copied") {
   shop[0].kill();
 }
 
+TEST_CASE("a master whose commits wait for a replica that it still counts is not copied") {
+  auto plan = e2e::durable_pair(sandbox::Flavour::mariadb);
+  plan.servers = 3;
+  RewindableCluster cluster("false", plan);
+  auto& shop = cluster.shop;
+  const auto has_clients = [&](const char* count) {
+    return shop[0].query("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_clients'").text("Value") == count;
+  };
+  e2e::await("both semi-sync replicas", [&] { return has_clients("2"); });
+  sandbox::stop_replication(shop[2]);
+  shop[1].freeze();
+  auto client = shop[0].connect(sandbox::application_account());
+  [[maybe_unused]] const auto commit =
+      std::async(std::launch::async, [&] { client.execute("INSERT INTO app.written VALUES (1)"); });
+  e2e::await_waiting_commit(shop[0]);
+  const auto copy = shop.server().client({"rebuild", shop[2].endpoint(), "--method", "copy", "--dry-run"});
+  CHECK_THAT(copy.output + copy.errors, Contains("cannot be copied while its commits wait"));
+  CHECK_FALSE(has_clients("0"));
+  shop[0].kill();
+}
+
 TEST_CASE("the dry run of a copy accepts a busy master whose commits another replica acknowledges") {
   auto plan = e2e::durable_pair(sandbox::Flavour::mariadb);
   plan.servers = 3;

@@ -2,16 +2,28 @@
 #include "operations/rebuild/copy_checks.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "control/copy_questions.hpp"
 #include "control/privileges.hpp"
 #include "control/rewind_statements.hpp"
+#include "core/pause.hpp"
 #include "engine/server_queries.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
 
 namespace {
+
+// The names of the semi-sync counters begin differently on each vendor.
+std::uint64_t counter_of(const mysql::ResultSet& status, std::string_view suffix) {
+  for (std::size_t at = 0; at < status.size(); ++at) {
+    if (const auto row = status.row(at); row.text("Variable_name").ends_with(suffix)) {
+      return row.number<std::uint64_t>("Value").value_or(0);
+    }
+  }
+  return 0;
+}
 
 boost::asio::awaitable<Result<std::string>> grant_to_own_account(Server& server, std::string_view privilege) {
   const std::string question = "SELECT CURRENT_USER()";
@@ -138,21 +150,21 @@ Done check_commits_complete(Server& donor) {
   if (!role.master_status || role.master_timeout < std::chrono::seconds(30)) {
     co_return Result<void>();
   }
-  // The server is asked for its replicas too: the model of a dry run counts only those that have been read.
+  // The number of replicas proves nothing: a master counts a dead or frozen one until it cannot send any more.
+  const auto deadline = Clock::now() + std::chrono::seconds(2);
   const auto question = mysql::waiting_commits_query();
-  const auto status = co_await select_rows(donor, question);
-  if (!status) {
-    co_return status.error();
-  }
-  std::uint32_t replicas = 0;
-  std::uint32_t commits = 0;
-  for (std::size_t at = 0; at < status->size(); ++at) {
-    const auto row = status->row(at);
-    (row.text("Variable_name").ends_with("_clients") ? replicas : commits) =
-        row.number<std::uint32_t>("Value").value_or(0);
-  }
-  if (commits == 0 || replicas >= std::max(1U, role.master_wait_for_replica_count)) {
-    co_return Result<void>();
+  std::optional<std::uint64_t> acknowledged_before;
+  for (int readings = 0; readings < 2 || Clock::now() < deadline; ++readings) {
+    const auto status = co_await select_rows(donor, question);
+    if (!status) {
+      co_return status.error();
+    }
+    const auto acknowledged = counter_of(*status, "_yes_tx");
+    if (counter_of(*status, "_wait_sessions") == 0 || acknowledged != acknowledged_before.value_or(acknowledged)) {
+      co_return Result<void>();
+    }
+    acknowledged_before = acknowledged;
+    co_await pause_for(std::chrono::milliseconds(50));
   }
   co_return refusal(
       "{} cannot be copied while its commits wait for a semi-sync replica; start another replica first, or let it "
