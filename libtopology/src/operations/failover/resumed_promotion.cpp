@@ -1,7 +1,7 @@
 // Continues a promotion that an earlier leader has journaled.
 //
 // The server that the journal names last may be writable and may have acknowledged commits, so it is not simply ranked
-// like any other replica. If is_writer() holds, it remains the successor whatever has become of it. If not,
+// like any other replica. If it is the recorded writer, it remains the successor whatever has become of it. If not,
 // another replica is chosen only when the server is gone, or when the proof of durability must be made again. The old
 // master continues only if it is back, and the server has taken no writes.
 #include <algorithm>

@@ -114,9 +114,9 @@ bool has_running_channel(const ServerState& server, const std::string& name) {
   return channel != nullptr && (is_started(channel->io_thread) || is_started(channel->sql_thread));
 }
 
-// Ends all that could add transactions to the server, and reads it. A MySQL applier goes on, because a change of the
+// Stops the clients and the channel, and reads the server again. A MySQL applier keeps running, because a change of the
 // source keeps the relay log only then; what it will apply counts as executed.
-Done hold_still(Operation& operation, Server& server, const std::string& channel) {
+Done stop_all_writes(Operation& operation, Server& server, const std::string& channel) {
   using Threads = mysql::ReplicationThreads;
   const bool is_mariadb = server.state.version.is_mariadb();
   auto done = Result<void>();
@@ -269,7 +269,7 @@ Done rejoin(Operation& operation, Server& old_master) {
   // Nothing may be written between the last comparison and the change.
   if (done && (!recovery::refuses_writes(old_master.state) ||
                has_running_channel(old_master.state, attachment->change.channel))) {
-    done = co_await hold_still(operation, old_master, attachment->change.channel);
+    done = co_await stop_all_writes(operation, old_master, attachment->change.channel);
     if (done) {
       done = co_await compare_masters(operation, old_master, new_master);
     }
