@@ -31,8 +31,8 @@ target_link_libraries(simulate PRIVATE simulated_servers orchestrator_leader Boo
 set_target_properties(simulate PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 orchestrator_compile_support_together(simulate)
 
-# Without optimization, a schedule takes more than a second.
+# Without optimization, a schedule takes more than a second. 14 is no multiple of the number of modes.
 add_test(NAME supervisor_schedules
-  COMMAND simulate --check "${CMAKE_CURRENT_SOURCE_DIR}/schedules.txt" --every "$<IF:$<CONFIG:Debug>,5,1>")
-set_tests_properties(supervisor_schedules PROPERTIES LABELS scenario TIMEOUT 300)
+  COMMAND simulate --check "${CMAKE_CURRENT_SOURCE_DIR}/schedules.txt" --every "$<IF:$<CONFIG:Debug>,14,1>" --jobs 2)
+set_tests_properties(supervisor_schedules PROPERTIES LABELS scenario TIMEOUT 900)
 orchestrator_set_test_targets(TESTS supervisor_schedules TARGETS simulate)

@@ -117,6 +117,8 @@ bool Faults::disturb(const std::string& verb, const Hosts& hosts) {
     group_.publication_delay = 2s;
   } else if (verb == "lose-answer") {
     group_.loses_next_answer = true;
+  } else if (verb == "fail-write") {
+    group_.fails_next_record = true;
   } else {
     return false;
   }
@@ -252,7 +254,7 @@ void Faults::heal() {
   cause({"heal"});
   cause({"start-all"});
   group_.store_delay = group_.publication_delay = 2ms;
-  group_.loses_next_answer = false;
+  group_.loses_next_answer = group_.fails_next_record = false;
   for (Host host = 0; host < world_.servers.size(); ++host) {
     auto& server = world_.servers[host];
     server.applier_lag = {};

@@ -23,9 +23,9 @@ orchestrator::Configuration configuration_of_setup(const WorldOptions& world, st
     "ReplicationUser": "orchestrator_repl", "ReplicationPassword": "simulated",
     "ClusterNameToAlias": {".": "shop"}, "RestoreSettingsAfterRecovery": false,
     "Clusters": [{"Match": "alias=shop", "Protect": true, "RecoverNonWriteableMaster": true,
-                  "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true, "Durability": )";
+                  "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true)";
   if (world.has_reader) text.insert(1, R"("PublishStreamProcesses": ["true"],)");
-  text += world.has_timeout ? R"("lose")" : R"("wait")";
+  if (world.is_declared) text += world.has_timeout ? R"(, "Durability": "lose")" : R"(, "Durability": "wait")";
   text += world.rewinds ? R"(, "AutoRebuild": "rewind"}], "RebuildSaveDirectory": "saved"})" : "}]}";
   auto loaded =
       orchestrator::load_configuration({.paths = {}, .text = text}, [](std::string_view) { return std::nullopt; });

@@ -67,6 +67,7 @@ class Group {
   Time store_delay{2};
   Time publication_delay{5};
   bool loses_next_answer = false;
+  bool fails_next_record = false;  // the next write of a cluster's record is not stored
 
  private:
   [[nodiscard]] Voter* voter(Host node) const { return voters_.at(node - first_node); }

@@ -98,6 +98,7 @@ void Judge::advance() {
       master.process->waits_for_replicas() && std::ranges::any_of(master.process->dumps, &Dump::is_semi_sync);
   without_acker_at_ = has_acker ? without_acker_at_ : watched_time_;
   watched_time_ += World::step;
+  note_known_commits();
   // A new leader first has to find out which servers are silent. A hold keeps it from ending their sessions.
   if (are_ackers_readable && group_.pauses.empty() && !downtimed_at_.contains(writer_) &&
       world_.now - group_.elected_at() >= 2s && has_committed_since(world_.now - 1s))
@@ -135,7 +136,9 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     if (save == nullptr || save->text.empty()) continue;
     const auto earlier = record_ ? record_->term() : topology::recovery::WriteTerm();
     auto record = topology::supervisor::decode_cluster_record(save->text).value();
-    if (record_ && save->cluster_id != cluster_ && !record.has_term()) continue;  // the notes on a server that has left
+    const bool is_cluster =
+        is_undeclared() ? record.members.size() > 1 : record.durability != topology::Durability::undeclared;
+    if (record_ && save->cluster_id != cluster_ && !is_cluster) continue;  // the notes on a server that has left
     cluster_ = save->cluster_id;
     record_ = std::move(record);
     if (is_standby()) writer_ = server_at(record_->last_writer().hostname);
@@ -147,12 +150,14 @@ std::string Judge::stored(const std::vector<topology::supervisor::Command>& comm
     const bool is_late =
         !names_writer && !running_recovery_ && std::ranges::count(promoted_by_sql_, record_->last_writer(), key_of) > 0;
     if (names_writer) promoted_by_sql_.clear();
-    if (record_->has_term() && record_->last_writer() != earlier.writer && !is_adoption && !is_late) {
+    if (names_a_writer() && record_->last_writer() != earlier.writer && !is_adoption && !is_late) {
       is_record_outdated_ = false;
       check_proof();
       check_reason_for_failover();
       predecessor_ = std::exchange(writer_, server_at(record_->last_writer().hostname));
       chosen_at_ = world_.now;
+      if (may_lose()) give_up_unreachable_commits(writer_);
+      without_acker_at_ = watched_time_;
       inherited_ = earlier.writer.is_valid() ? world_.servers[writer_].rows : Rows();
       note_old_sessions();
       note_retired_at_opening();
@@ -190,6 +195,7 @@ void Judge::note_backup() {
 void Judge::note_restore() {
   std::tie(cluster_, record_, recoveries_, acknowledgements_, notes_, downtimed_at_) = backup_;
   is_record_outdated_ = was_restored_ = true;
+  known_.reset();
   // A successor that has never been writable has no commit of its own, so nothing forbids going on without it.
   const auto was_opened = [this](const auto& each) { return each.first == writer_ && each.second >= chosen_at_; };
   if (record_ && record_->last_writer() == key_of(predecessor_) && std::ranges::none_of(openings_, was_opened) &&
@@ -209,12 +215,7 @@ void Judge::note_promotion_by_sql(Host server) {
 void Judge::made_writable(Host server) {
   if (is_standby()) return report_("writable-standby", name_of(server) + " is made writable");
   // A frozen successor may execute the statement after it has been replaced. check_record() judges any commit of it.
-  if (record_ && record_->has_term() && record_->last_writer() != key_of(server)) return;
-  if (may_lose() && server != writer_) {
-    check_reason_for_failover();
-    give_up_unreachable_commits(server);
-    without_acker_at_ = watched_time_;
-  }
+  if (names_a_writer() && record_->last_writer() != key_of(server)) return;
   writer_ = server;
   const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);

@@ -120,6 +120,11 @@ class Judge {
   void note_recovery(const topology::supervisor::Command& command);
   void check_reason_for_failover();
   [[nodiscard]] bool may_lose() const { return world_.options.has_timeout; }
+  [[nodiscard]] bool is_undeclared() const { return may_lose() && !world_.options.is_declared; }
+  [[nodiscard]] bool names_a_writer() const { return record_ && record_->last_writer().is_valid() && !is_standby(); }
+  // Only "wait" keeps an old master from committing while no leader can fence it.
+  [[nodiscard]] bool may_be_unfenced(Host server) const;
+  void note_known_commits();
   [[nodiscard]] bool is_lossless(const topology::supervisor::Recovery& recovery) const;
   [[nodiscard]] bool is_listed(Host replica) const;
   [[nodiscard]] bool is_writer_alone() const;
@@ -140,7 +145,9 @@ class Judge {
   std::vector<Commit> commits_;
   Time committed_at_{};  // last, and by no old master under a documented limit
   Rows acknowledged_;
-  Rows inherited_;  // by the writer; only its predecessor could tell which of them it has acknowledged
+  Rows known_;                     // the part of them that a leader has seen for some seconds
+  std::size_t known_commits_ = 0;  // of commits_
+  Rows inherited_;                 // by the writer; only its predecessor could tell which of them it has acknowledged
   bool has_lost_commits_ = false;
   Rows streamed_;                   // what the reader has got under the promise
   std::optional<Host> exposed_on_;  // it has been the writer since it was published as the stream replica

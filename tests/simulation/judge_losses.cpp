@@ -39,6 +39,7 @@ void Judge::note_shutdown(Host server) {
 
 // The nodes have seen a shutdown only after their next ping, and forget it unless the leader has stored it.
 void Judge::note_end_of_nodes() {
+  known_.reset();
   if (last_release_ && world_.now - last_release_->first < 1s && record_ && !record_->holders.released_at_shutdown)
     exceptions_.push_back(last_release_->second);
 }
@@ -80,9 +81,21 @@ bool Judge::lacks_unflushed_rows(Host server) const {
   return world_.servers[server].has_crashed_unflushed && std::ranges::any_of(exceptions_, is_its_own);
 }
 
-// Under "lose", a successor needs only what the servers within the leader's reach have.
+void Judge::note_known_commits() {
+  const auto seen_until = world_.now - 3s;
+  while (unreadable_at_[writer_] < seen_until && known_commits_ < commits_.size() &&
+         commits_[known_commits_].at < seen_until)
+    known_.set(commits_[known_commits_++].transaction.row);
+}
+
+bool Judge::may_be_unfenced(Host server) const {
+  return may_lose() && server != writer_ && (was_restored_ || world_.now - unreadable_at_[server] <= time_to_notice);
+}
+
+// Under "lose", a successor needs only what the servers within the leader's reach have. Without a declaration, it also
+// needs what the leader has seen on the master.
 void Judge::give_up_unreachable_commits(Host successor) {
-  auto lost = acknowledged_ & ~world_.servers[successor].rows;
+  auto lost = acknowledged_ & ~world_.servers[successor].rows & ~(is_undeclared() ? known_ : Rows());
   for (Host host = 0; host < world_.servers.size(); ++host) {
     if (world_.now - unreadable_at_[host] > time_to_notice) lost &= ~received_rows(world_.servers[host]);
   }
@@ -122,7 +135,7 @@ void Judge::committed(Host server, const Transaction& transaction, const std::ve
   check_record(server, replicas);
   if (server != writer_) {
     const auto* const exception = exception_for(transaction.row);
-    const bool is_unfenced = may_lose() && (was_restored_ || world_.now - unreadable_at_[server] <= time_to_notice);
+    const bool is_unfenced = may_be_unfenced(server);
     if (exception != nullptr || is_unfenced) {
       return report_("exception:" + (is_unfenced ? "durability-lose" : exception->name),
                      fmt::format("old master {} commits", name_of(server)));

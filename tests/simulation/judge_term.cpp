@@ -96,7 +96,9 @@ std::string Judge::limit_for(Host replica, Host writer) const {
 
 void Judge::check_record(Host server, const std::vector<Host>& replicas) {
   const bool is_released = replicas.empty() && world_.servers[server].process->ends_at;  // no failover may follow
-  if (!record_ || may_lose() || is_record_outdated_ || world_.now - adopted_at_ < time_to_notice || is_released) return;
+  if (!record_ || may_be_unfenced(server) || is_record_outdated_ || world_.now - adopted_at_ < time_to_notice ||
+      is_released)
+    return;
   const auto& transaction = commits_.back().transaction;
   const auto is_excused = [&](Host each) { return !limit_for(each, server).empty(); };
   if (!replicas.empty() && std::ranges::all_of(replicas, is_excused)) {

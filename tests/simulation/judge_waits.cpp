@@ -44,7 +44,8 @@ void Judge::check_reason_for_failover() {
     report_("needless-failover", fmt::format("{} is replaced, although it was committing", name_of(writer_)));
 }
 
-// A LOSSLESS recovery must not block beside a semi-sync replica, unless three such blocks have ended already.
+// With a durability, a LOSSLESS recovery must not block beside a semi-sync replica, unless three such blocks have ended
+// already.
 bool Judge::may_be_blocked() const {
   const auto ended =
       std::ranges::count_if(acknowledgements_, [](const auto& each) { return has(each.second, "was lost"); });
@@ -53,7 +54,7 @@ bool Judge::may_be_blocked() const {
   return std::ranges::any_of(recoveries_, [&](const auto& each) {
     const auto& [uid, recovery] = each;
     return recovery.blocks_next({}) && !acknowledgements_.contains(uid) &&
-           (!is_lossless(recovery) || !has_acker || ended >= 3);
+           (is_undeclared() || !is_lossless(recovery) || !has_acker || ended >= 3);
   });
 }
 

@@ -56,6 +56,13 @@ Leader::Answer<std::vector<topology::supervisor::Answer>> Leader::apply(
     std::vector<topology::supervisor::Command> commands) {
   const bool is_committed = co_await await_quorum(group_.store_delay);
   if (!is_committed) co_return topology::make_error(topology::Errc::canceled, "this node is not the leader");
+  const auto is_record = [](const auto& each) {
+    return std::holds_alternative<topology::supervisor::SaveClusterRecord>(each);
+  };
+  if (std::ranges::any_of(commands, is_record) && std::exchange(group_.fails_next_record, false)) {
+    log("a write of the record fails");
+    co_return topology::make_error(topology::Errc::timeout, "the store");
+  }
   auto answers = co_await group_.store.apply(commands);
   group_.events.on_stored(commands);
   if (std::exchange(group_.loses_next_answer, false))

@@ -7,6 +7,7 @@
 #include <deque>
 #include <fstream>
 #include <iostream>
+#include <span>
 #include <thread>
 
 #include "run.hpp"
@@ -105,34 +106,75 @@ bool search(const Options& options) {
   return failed == 0;
 }
 
-// Each line is "SCHEDULE" or "SCHEDULE => FINDING …"; waits and true claims need not be listed. The first one is run
-// twice, to check that runs are repeatable.
+// One line of the file in one mode.
+struct ListedRun {
+  Schedule schedule;
+  std::string_view findings;
+};
+
+// The findings follow "=>": "NAME …" holds in every mode, and "| MODE…: NAME …" replaces that in those modes.
+std::string_view findings_in(std::string_view line, std::string_view mode) {
+  const auto listed = after(line, "=>");
+  for (const auto part : split(after(listed, "|"), '|')) {
+    if (has(part.substr(0, part.find(':')), mode)) return after(part, ":");
+  }
+  return listed.substr(0, listed.find('|'));
+}
+
+// Only "wait" promises anything to a reader.
+std::vector<ListedRun> runs_of(std::string_view line) {
+  const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
+  std::vector<ListedRun> runs{{schedule, findings_in(line, "wait")}};
+  for (const auto mode : std::span(modes).subspan(schedule.world.has_reader ? modes.size() : 1))
+    runs.push_back({in_mode(schedule, mode), findings_in(line, mode)});
+  return runs;
+}
+
+// Waits, true claims, and the losses that only "wait" prevents need not be listed.
+std::vector<std::string_view> findings_to_list(const Outcome& outcome, const ListedRun& listed,
+                                               const Options& options) {
+  std::vector<std::string_view> found;
+  for (const auto& [name, details] : outcome.findings) {
+    if (options.counts(name) || (name.starts_with("exception:") && name != "exception:durability-lose") ||
+        has(listed.findings, name))
+      found.emplace_back(name);
+  }
+  return found;
+}
+
+// The first run is made twice, to check that runs are repeatable.
 bool check_file(const Options& options) {
   std::ifstream file(options.file);
-  std::size_t count = 0;
-  std::size_t wrong = 0;
+  std::deque<std::string> lines;
+  std::vector<ListedRun> runs;
   std::int64_t seen = 0;
   for (std::string line; std::getline(file, line);) {
     std::erase(line, '\r');
-    if (line.empty() || line.starts_with('#') || seen++ % options.every != 0) continue;
-    const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
-    const auto outcome = run(schedule);
-    if (options.prints_hashes) fmt::print("{} of {}\n", outcome.trace_hash, line);
-    std::vector<std::string_view> found;
-    for (const auto& [name, details] : outcome.findings) {
-      if (options.counts(name) || name.starts_with("exception:") || has(after(line, "=>"), name))
-        found.emplace_back(name);
+    if (line.empty() || line.starts_with('#')) continue;
+    for (auto& each : runs_of(lines.emplace_back(line))) {
+      if (seen++ % options.every == 0) runs.push_back(std::move(each));
     }
-    if (count++ == 0 && run(schedule).trace_hash != outcome.trace_hash)
+  }
+  if (runs.empty()) throw std::invalid_argument("cannot read any schedule from " + options.file);
+  std::size_t wrong = 0;
+  std::deque<ChildRun> running;
+  for (std::size_t done = 0; done < runs.size(); ++done) {
+    while (std::ssize(running) < options.jobs && done + running.size() < runs.size())
+      running.emplace_back(runs[done + running.size()].schedule, Timeline::hidden);
+    const auto& listed = runs[done];
+    const auto outcome = running.front().outcome();
+    running.pop_front();
+    if (options.prints_hashes) fmt::print("{} of {}\n", outcome.trace_hash, to_string(listed.schedule));
+    auto found = findings_to_list(outcome, listed, options);
+    if (done == 0 && run(listed.schedule).trace_hash != outcome.trace_hash)
       found.emplace_back("another timeline in a second run");
-    if (!std::ranges::is_permutation(found, split(after(line, "=>"), ' '))) {
-      fmt::print("{}\n  found instead: {}\n", line,
+    if (!std::ranges::is_permutation(found, split(listed.findings, ' '))) {
+      fmt::print("{}\n  found instead: {}\n", to_string(listed.schedule),
                  found.empty() ? "nothing" : fmt::format("{}", fmt::join(found, " ")));
       ++wrong;
     }
   }
-  if (count == 0) throw std::invalid_argument("cannot read any schedule from " + options.file);
-  fmt::print("ran {} schedules; {} did not end as listed\n", count, wrong);
+  fmt::print("made {} runs; {} did not end as listed\n", runs.size(), wrong);
   return wrong == 0;
 }
 
@@ -150,11 +192,12 @@ int run_program(int count, char** arguments) {
   add("jobs", po::value(&options.jobs)->value_name("N"), "how many to run at a time (two for each processor)");
   add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
   add("bursts", po::bool_switch(&options.draws_bursts), "crowd the faults into one operation or recovery");
-  add("with", po::value(&options.feature)->value_name("reader|standby"), "add this option to each random schedule");
+  add("with", po::value(&options.feature)->value_name("OPTION"),
+      "give each random schedule a reader, a standby or one mode");
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");
-  add("every", po::value(&options.every)->value_name("N"), "check only each Nth schedule of the file (1)");
+  add("every", po::value(&options.every)->value_name("N"), "make only each Nth run of the file (1)");
   add("hashes", po::bool_switch(&options.prints_hashes), "print a hash of each timeline, to compare two builds");
   add("replay", po::value(&options.replayed)->value_name("SEED|SCHEDULE"), "print the timeline of one run");
   add("help,h", "print this text");

@@ -244,7 +244,7 @@ class Run {
       }
     }
     return judge_.is_readable(master) && world_.servers[master].is_writable() && !judge_.is_changing() &&
-           !group_.loses_next_answer;
+           !group_.loses_next_answer && !group_.fails_next_record;
   }
 
   // While the faults remain. The master dies in a copy of the run, so that the healing finds it alive.

@@ -30,6 +30,7 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"slow-store", ""},
                                                          {"slow-publication", ""},
                                                          {"lose-answer", ""},
+                                                         {"fail-write", ""},
                                                          {"bypass", "s"},
                                                          {"relax-flush", "s"},
                                                          {"delete-relay-log", "s"},
@@ -94,6 +95,8 @@ constexpr auto kinds_of_fault =
                                      "slow-store",
                                      "slow-publication",
                                      "lose-answer",
+                                     "fail-write",
+                                     "fail-write & kill M / kill M & kill L",
                                      "cut M A & cut M B / bypass M",
                                      "relax-flush M",
                                      "delete-relay-log R",
@@ -123,7 +126,7 @@ constexpr auto long_actions = std::to_array<std::string_view>(
      "kill R & start R", "restart-replica R"});
 constexpr auto interruptions =
     std::to_array<std::string_view>({"kill M", "isolate M", "isolate X", "freeze X", "power X", "kill X & start X",
-                                     "cut X L", "cut M R", "election", "freeze L", "heal & start-all"});
+                                     "cut X L", "cut M R", "election", "freeze L", "heal & start-all", "fail-write"});
 
 std::int64_t number_within(std::string_view text, std::int64_t least, std::int64_t most) {
   const auto number = leading_number(text);
@@ -170,8 +173,10 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.world.connect_retry = std::chrono::seconds(number_within(value, 1, 60));
   } else if (word == "full-names") {
     schedule.world.uses_full_names = true;
-  } else if (word == "lose") {
-    schedule.world.has_timeout = true;
+  } else if (std::ranges::count(modes, word) > 0) {
+    schedule = in_mode(std::move(schedule), word);
+  } else if (word == "implied-wait") {
+    schedule.world.is_declared = false;
   } else if (word == "rewind") {
     schedule.world.rewinds = true;
   } else if (word == "reader") {
@@ -186,8 +191,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
     throw std::invalid_argument(fmt::format(
-        "'{}' is not mysql, mariadb, servers=, pace=, retry=, lose, rewind, reader, standby, role-in-file, full-names, "
-        "alone= or seed=",
+        "'{}' is not mysql, mariadb, servers=, pace=, retry=, wait, lose, undeclared, implied-wait, rewind, reader, "
+        "standby, role-in-file, full-names, alone= or seed=",
         word));
   }
 }
@@ -239,7 +244,7 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   if (schedule.world.uses_full_names) simpler.emplace_back(schedule).world.uses_full_names = false;
   if (schedule.world.has_role_in_option_file) simpler.emplace_back(schedule).world.has_role_in_option_file = false;
   if (schedule.world.rewinds) simpler.emplace_back(schedule).world.rewinds = false;
-  if (schedule.world.has_timeout) simpler.emplace_back(schedule).world.has_timeout = false;
+  if (schedule.world.has_timeout || !schedule.world.is_declared) simpler.push_back(in_mode(schedule, "wait"));
   if (schedule.write_alone_after.count() > 0) simpler.emplace_back(schedule).write_alone_after = {};
   if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
   for (std::size_t at = 0; at < schedule.events.size(); ++at) {
@@ -258,6 +263,13 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
 
 }  // namespace
 
+Schedule in_mode(Schedule schedule, std::string_view mode) {
+  schedule.world.has_timeout = mode != "wait";
+  schedule.world.is_declared = mode != "undeclared";
+  if (mode != "wait") schedule.write_alone_after = {};
+  return schedule;
+}
+
 Schedule parse_schedule(std::string_view text) {
   Schedule schedule;
   for (const auto word : split(text.substr(0, text.find(';')), ' ')) parse_option(word, schedule);
@@ -269,7 +281,8 @@ std::string to_string(const Schedule& schedule) {
   const auto& world = schedule.world;
   auto text = fmt::format("{} servers={} pace={} retry={} seed={}", world.vendor == Vendor::mysql ? "mysql" : "mariadb",
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
-  if (world.has_timeout) text += " lose";
+  if (world.has_timeout) text += world.is_declared ? " lose" : " undeclared";
+  if (!world.has_timeout && !world.is_declared) text += " implied-wait";
   if (world.rewinds) text += " rewind";
   if (world.has_reader) text += " reader";
   if (world.is_standby) text += " standby";
@@ -301,8 +314,7 @@ Schedule random_schedule(std::uint32_t seed) {
   schedule.world.has_role_in_option_file = dice.below(5) == 0;
   schedule.write_alone_after = std::chrono::seconds(dice.below(schedule.world.servers == 2 ? 2 : 10) == 0 ? 3 : 0);
   schedule.world.uses_full_names = dice.below(2) == 0;
-  schedule.world.has_timeout =
-      schedule.write_alone_after.count() == 0 && dice.below(schedule.world.servers == 2 ? 2 : 10) == 0;
+  schedule = in_mode(std::move(schedule), dice.one_of(modes));
   schedule.world.rewinds = dice.below(3) == 0;
   return schedule;
 }
@@ -324,13 +336,15 @@ Schedule random_burst(std::uint32_t seed) {
 Schedule with_feature(Schedule schedule, std::string_view feature) {
   auto& world = schedule.world;
   if (feature == "reader") {
-    world.has_reader = true;
+    world.has_reader = world.is_declared = true;
     world.has_timeout = false;
   } else if (feature == "standby") {
     world.is_standby = true;
     world.servers = std::min(world.servers + 1, most_servers);
+  } else if (std::ranges::count(modes, feature) > 0) {
+    return in_mode(std::move(schedule), feature);
   } else if (!feature.empty()) {
-    throw std::invalid_argument(fmt::format("'{}' is not reader or standby", feature));
+    throw std::invalid_argument(fmt::format("'{}' is not reader, standby, wait, lose or undeclared", feature));
   }
   return schedule;
 }

@@ -27,6 +27,10 @@ struct Schedule {
   std::vector<Event> events{};
 };
 
+// The protocol is the same in all of them. Under "lose" and "undeclared", semi-sync has a timeout.
+inline constexpr std::array<std::string_view, 3> modes{"wait", "lose", "undeclared"};
+[[nodiscard]] Schedule in_mode(Schedule schedule, std::string_view mode);
+
 // Throws std::invalid_argument with the part that is wrong.
 [[nodiscard]] Schedule parse_schedule(std::string_view text);
 [[nodiscard]] std::string to_string(const Schedule& schedule);
@@ -36,7 +40,7 @@ struct Schedule {
 // The same cluster, with two to four faults in the course of one operation or recovery.
 [[nodiscard]] Schedule random_burst(std::uint32_t seed);
 
-// Adds a "reader", or makes the cluster a "standby" of one more server; "" changes nothing.
+// Adds a "reader", makes the cluster a "standby" of one more server, or sets one of the modes; "" changes nothing.
 [[nodiscard]] Schedule with_feature(Schedule schedule, std::string_view feature);
 
 // Removes events, actions and servers, and rounds delays, for as long as the result still fails.

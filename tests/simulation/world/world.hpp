@@ -24,7 +24,8 @@ struct WorldOptions {
   std::chrono::seconds connect_retry{60};
   bool has_role_in_option_file = false;  // rpl_semi_sync_replica_enabled, as release 0.5 advised
   bool uses_full_names = false;          // for sources, while the nodes know the servers by their short names
-  bool has_timeout = false;              // semi-sync waits for World::semi_sync_timeout, as under Durability "lose"
+  bool has_timeout = false;              // semi-sync waits for World::semi_sync_timeout
+  bool is_declared = true;               // the configuration has Durability: "lose" with a timeout, else "wait"
   bool rewinds = false;                  // the leader may rewind old masters, and the binary logs can be streamed
   bool has_reader = false;               // of the stream replica's binary log
   bool is_standby = false;               // of the last server, which is no member
