@@ -70,7 +70,7 @@ TEST_CASE("A successor that does not answer refuses a takeover, but not a failov
   shop.check("db4").last_check_valid = false;
   CHECK(shop.veto(Occasion::second_failover).empty());
   CHECK(shop.veto(Occasion::takeover).starts_with("db1:3306 is fenced"));
-  shop.last = NewerMaster{key("db4"), Durability::wait, {key("db2"), key("db3")}};
+  shop.last = NewerMaster{key("db4"), {key("db2"), key("db3")}};
   CHECK_THAT(shop.veto(Occasion::second_failover), Catch::Matchers::Contains("cannot be compared"));
 }
 

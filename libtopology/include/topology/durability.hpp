@@ -16,7 +16,7 @@
 namespace topology {
 
 struct ServerState;
-class WriteTerms;  // internal: a Supervisor's record of which server may commit, and which may acknowledge
+class WriteTerms;  // internal: the record of which server may commit, and which may acknowledge
 
 // The numbers are stored.
 enum class Durability {
@@ -24,6 +24,19 @@ enum class Durability {
   wait,  // no server is made writable automatically unless it provably has every acknowledged commit
   lose,  // semi-sync is kept on, but a failover prefers a writer to waiting for proof
 };
+
+// All that depends on a cluster's durability. The record of the writer, the fence and the repairs do not.
+struct DurabilityRules {
+  bool needs_proof = false;  // the write term lists the semi-sync replicas, and a successor is proved by that list
+  bool manages_semi_sync = false;  // the leader enables, restores and repairs semi-sync
+
+  [[nodiscard]] constexpr bool accepts_loss() const noexcept { return manages_semi_sync && !needs_proof; }
+  friend bool operator==(const DurabilityRules&, const DurabilityRules&) = default;
+};
+
+[[nodiscard]] constexpr DurabilityRules rules_of(Durability durability) noexcept {
+  return {.needs_proof = durability == Durability::wait, .manages_semi_sync = durability != Durability::undeclared};
+}
 
 // The largest semi-sync timeout that MySQL accepts, about 49 days.
 inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'295};

@@ -64,7 +64,7 @@ Finding find_lost_history(const Readings& readings, const OwnPast& past) {
 
 Finding compare_heirs(const Readings& readings, const NewerMaster& master) {
   const auto read = readings.of(master.key);
-  const recovery::Successor newer{master.key, read.is_current ? &*read.state : nullptr, master.durability};
+  const recovery::Successor newer{master.key, read.is_current ? &*read.state : nullptr};
   std::string found;
   for (const auto& key : master.heirs) {
     const auto heir = readings.of(key);
@@ -81,11 +81,10 @@ Finding compare_heirs(const Readings& readings, const NewerMaster& master) {
 Finding compare_survivors(const IdleMaster& idle) {
   const auto& server = idle.survivors.replicas.back();
   auto missed = recovery::describe_missed_commits(server, idle.master, idle.survivors);
-  if (!missed.empty() || !idle.stays_replica || idle.master.durability == Durability::undeclared) {
+  if (!missed.empty() || !idle.stays_replica) {
     return missed;
   }
-  return format("{} is still a replica, so the next master would lack its commits (Durability is \"{}\"); use {}",
-                server.state.key, idle.master.durability == Durability::wait ? "wait" : "lose",
+  return format("{} is still a replica, so the next master would lack its commits; use {}", server.state.key,
                 idle.survivors.master != nullptr ? "switchover" : "recover");
 }
 

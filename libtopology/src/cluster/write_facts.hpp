@@ -22,7 +22,6 @@ struct NoOtherMaster {};
 // The cluster would continue from the best of `heirs`, although this server has replaced their master.
 struct NewerMaster {
   InstanceKey key;
-  Durability durability;
   std::vector<InstanceKey> heirs;
 };
 // The master takes no writes. The server is the last of the surviving replicas.

@@ -12,20 +12,18 @@ namespace {
 
 using LastWriterRead = boost::asio::awaitable<cluster::LastWriter>;
 
-LastWriterRead read_successor(Operation& operation, const Server& server, Server& successor) {
+LastWriterRead read_successor(const Server& server, Server& successor) {
   [[maybe_unused]] const auto read = co_await successor.read();
-  const auto above = servers_above(operation, successor);  // its promotion may be unfinished
-  const auto durability = operation.options.recall(above.empty() ? successor.key() : above.back()->key()).durability;
-  cluster::NewerMaster newer{successor.key(), durability, std::vector<InstanceKey>(1, server.key())};
+  cluster::NewerMaster newer{successor.key(), std::vector<InstanceKey>(1, server.key())};
   co_return newer;
 }
 
 // The record may lack the newest members. Without one the origin stands in, although it may never have been a master.
 void add_origin(Operation& operation, const cluster::Origin& origin, std::optional<LastMaster>& last) {
-  const auto durability = operation.options.recall(origin.key).durability;
-  if (!last && (origin.is_cut_off || durability == Durability::wait)) {
+  const auto rules = operation.options.recall(origin.key).rules;
+  if (!last && (origin.is_cut_off || rules.needs_proof)) {
     last = LastMaster{{origin.key, operation.server(origin.key).instance, {}}, origin.replicas};
-    last->master.durability = durability;
+    last->master.rules = rules;
   }
   if (last && last->master.key == origin.key) {
     std::ranges::copy_if(origin.replicas, std::back_inserter(last->replicas), [&](const InstanceKey& key) {
@@ -36,14 +34,6 @@ void add_origin(Operation& operation, const cluster::Origin& origin, std::option
 
 bool has_source(const Server& server) {
   return std::ranges::any_of(server.state.channels, [](const auto& each) { return !each.source.is_detached(); });
-}
-
-// Such a replica discards nothing by taking writes: the master keeps its commits, and remains the master.
-bool stays_below(Operation& operation, const Server& server, const Server& master) {
-  if (const auto* const channel = channel_from(operation, server, master); channel && channel->is_replicating()) {
-    return true;
-  }
-  return master.is_read() && has_source(server) && std::ranges::count(servers_above(operation, server), &master) > 0;
 }
 
 // The comparison that follows reports what is still missing.
@@ -85,12 +75,11 @@ boost::asio::awaitable<recovery::Survivors> read_survivors(Operation& operation,
 LastWriterRead read_cluster(Operation& operation, Server& server, LastMaster last) {
   auto& master = operation.server(last.master.key);
   const auto read = co_await master.read();
-  const bool is_declared = last.master.durability != Durability::undeclared;
-  if ((read && !master.state.read_only) || (!is_declared && stays_below(operation, server, master))) {
+  if (read && !master.state.read_only) {
     co_return cluster::NoOtherMaster();
   }
   const bool is_co_master = read && channel_from(operation, master, server) != nullptr;
-  if (is_declared && is_co_master && has_source(server)) {
+  if (is_co_master && has_source(server)) {
     co_await await_co_master(operation, server, master);
   }
   auto survivors = co_await read_survivors(operation, server, last);
@@ -122,7 +111,7 @@ Done check_abandoned_commits(Operation& operation, Server& server) {
   auto* const successor = replaced == chain.end() ? nullptr : &operation.server(fenced.at((*replaced)->key()));
   if (successor != nullptr && std::count(chain.begin(), replaced + 1, successor) == 0) {
     if (is_another(successor->key())) {
-      writer = co_await read_successor(operation, server, *successor);
+      writer = co_await read_successor(server, *successor);
     }
   } else if (successor != &server && last && is_another(last->master.key) && server.instance != nullptr) {
     writer = co_await read_cluster(operation, server, std::move(*last));

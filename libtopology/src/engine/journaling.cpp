@@ -3,6 +3,7 @@
 #include <iterator>
 
 #include "core/pause.hpp"
+#include "engine/journaled_terms.hpp"
 #include "engine/operation.hpp"
 
 namespace topology::operations {
@@ -12,6 +13,7 @@ namespace topology::operations {
 void Operation::load(OperationJournal journal) {
   takeover = std::move(journal.takeover);
   peers_ = std::move(journal.peers);
+  journaled_term = std::move(journal.term);
   for (auto& journaled : journal.servers) {
     server(journaled.key).journaled = std::move(journaled);
   }
@@ -28,7 +30,7 @@ Done Operation::save() {
   if (!ports.save || is_left) {
     co_return Result<void>();
   }
-  OperationJournal journal{request, {}, takeover, peers_};
+  OperationJournal journal{request, {}, takeover, peers_, journaled_term};
   for (const auto& [key, each] : servers_) {
     if (!each.journaled.pending.empty() || (takeover && !each.journaled.sessions.empty()) ||
         each.lock_session() != nullptr) {
@@ -92,6 +94,10 @@ Done Operation::record(recovery::JournalEntry entry, std::vector<Server*> replic
     recorded_ = std::move(recorded);
   }
   co_return done;
+}
+
+Done Operation::save_term() {
+  return recovery_journal_ == nullptr ? save() : record(term_entry(journaled_term.value()), {});
 }
 
 // A replica is changed only when the journal has its prior state. A new session is journaled too, so that the next

@@ -5,10 +5,10 @@
 
 #include "engine/applier_rollback.hpp"
 #include "engine/guards.hpp"
+#include "engine/journaled_terms.hpp"
 #include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
-#include "engine/write_terms.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::operations {
@@ -91,6 +91,7 @@ Operation::Operation(const boost::asio::any_io_executor& executor, Request asked
         return std::move(with);
       }()),
       ports(with_lease(std::move(from), options)),
+      terms_(options.write_terms ? options.write_terms : std::make_shared<JournaledTerms>(*this)),
       saved_(executor, Clock::time_point::max()) {}
 
 Operation::Operation(const boost::asio::any_io_executor& executor, Options with, recovery::Journal& journal,
@@ -260,7 +261,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
     done = co_await check_relay_log(*this, server, change);
   }
   const auto begun = Clock::now();
-  if (done && options.write_terms) {
+  if (done) {
     done = co_await record_in_term(*this, server, change);
   }
   if (done) {
@@ -289,9 +290,7 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   }
   report_state(server);
   if (is_in_effect(change, server.state) == true && (done || is_comparable)) {
-    if (options.write_terms) {
-      note_result(*this, server);
-    }
+    note_result(*this, server);
     co_return Result<void>();
   }
   std::string reasons;

@@ -48,6 +48,9 @@ class Operation {
   Operation(const boost::asio::any_io_executor& executor, Options with, recovery::Journal& journal,
             std::function<boost::asio::awaitable<bool>()> may_act);
 
+  // Those of the options, or else terms that are kept in this operation's journal.
+  [[nodiscard]] WriteTerms& terms() const noexcept { return *terms_; }
+
   // Not read yet unless is_read(). Lives as long as the operation.
   [[nodiscard]] Server& server(const InstanceKey& key);
   [[nodiscard]] Server& source_of(const ReplicationChannel& channel) { return server(options.resolve(channel.source)); }
@@ -105,6 +108,8 @@ class Operation {
   // load() and save() for a recovery. The entry gets the prior state and the session of each of the replicas.
   void load(recovery::JournaledReplica prior);
   [[nodiscard]] Done record(recovery::JournalEntry entry, std::vector<Server*> replicas);
+  // Stores `journaled_term` in either kind of journal.
+  [[nodiscard]] Done save_term();
   // Keeps the changes of an operation that succeeded in all parts, else settles them, and ends the journal if nothing
   // is left.
   [[nodiscard]] boost::asio::awaitable<Report> end(Result<void> outcome);
@@ -116,6 +121,7 @@ class Operation {
   const Ports ports;
   Report report;
   std::optional<TakeoverPlan> takeover;
+  std::optional<recovery::WriteTerm> journaled_term;  // see JournaledTerms
   // Asked before a server is settled. After an error its changes stay in the journal.
   Done (*check_undo)(Operation&, Server&) = nullptr;
   bool is_left = false;  // nothing more is changed or undone here: the journal says how to go on
@@ -142,6 +148,7 @@ class Operation {
   [[nodiscard]] Done settle_or_retry(Server& server);
   [[nodiscard]] boost::asio::awaitable<void> settle_and_report(Server& server);
 
+  std::shared_ptr<WriteTerms> terms_;
   std::map<InstanceKey, Server> servers_;
   std::vector<JournaledPeer> peers_;
   Urgency urgency_ = Urgency::planned;

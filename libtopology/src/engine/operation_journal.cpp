@@ -1,7 +1,7 @@
 // The stored form of an operation's journal.
 #include "engine/operation_journal.hpp"
 
-#include "core/stored_json.hpp"
+#include "recovery/stored_term.hpp"
 
 namespace topology::mysql {
 BOOST_DESCRIBE_STRUCT(StartThreads, (), (channel, threads))
@@ -41,7 +41,7 @@ BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
                       (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
                        events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open, logged_transactions,
                        restores_semi_sync))
-BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers))
+BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers, term))
 
 std::string encode(const OperationJournal& journal) {
   return stored::to_text(journal);

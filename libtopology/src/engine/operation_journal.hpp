@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "recovery/write_term.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/operations/request.hpp"
 
@@ -56,6 +57,7 @@ struct OperationJournal {
   std::vector<JournaledServer> servers{};
   std::optional<TakeoverPlan> takeover{};
   std::vector<JournaledPeer> peers{};
+  std::optional<recovery::WriteTerm> term{};  // of a call without a Supervisor
 };
 
 // Passwords are left out.

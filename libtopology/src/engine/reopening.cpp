@@ -90,7 +90,7 @@ boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& 
     past.restart = co_await describe_doubtful_restart(operation, master);
   }
   // A master that has lost its role has restarted. With sync_binlog=1 it has kept all that it acknowledged.
-  if (master.state.read_only && past.restart.empty() && known.durability == Durability::wait && !unread.empty() &&
+  if (master.state.read_only && past.restart.empty() && known.rules.needs_proof && !unread.empty() &&
       has_lost_role(master.state, known)) {
     const auto syncs = co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog");
     if (!syncs) {
@@ -129,8 +129,7 @@ Done restore_roles(Operation& operation, Server& master, const std::vector<Serve
   const bool is_successor = term && term->writer != master.key();
   const bool can_commit =
       master.state.semi_sync.available && !master.state.lacks_semi_sync_source && ackers >= (is_successor ? 1 : count);
-  const bool must_wait =
-      !is_successor && known.durability == Durability::wait && (!term || term->holders.wait_count > 0);
+  const bool must_wait = !is_successor && known.rules.needs_proof && (!term || term->holders.wait_count > 0);
   auto done = Result<void>();
   if (has_lost_role(master.state, known) && (can_commit || must_wait)) {
     auto role = *known.semi_sync;
@@ -142,28 +141,18 @@ Done restore_roles(Operation& operation, Server& master, const std::vector<Serve
 }
 
 Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
-                     const recovery::ReadOnlyMaster& known, const recovery::RecordHolders& record) {
+                     const recovery::ReadOnlyMaster& known) {
   auto open = opening_of(master, replicas);
   open.is_forced = operation.request.allows(Refusal::data_loss);
   if (const auto term = term_of(operation, master); term && operation.row != nullptr) {
     open.revoked = term->writer;  // by check_abandoned_commits()
   }
-  if (!master.state.version.is_mariadb() && (known.durability == Durability::wait || term_of(operation, master))) {
+  if (!master.state.version.is_mariadb() && (known.rules.needs_proof || needs_proof(operation, master))) {
     const bool excludes_shutdown = co_await has_log_ending_in_commit(master);
     open.may_have_released = !excludes_shutdown;
   }
   recovery::TermEvent event = std::move(open);
-  auto done = Result<void>();
-  if (record && known.holders.wait_count > 0) {
-    const auto own = recovery::next({.writer = master.key(), .holders = known.holders}, event);
-    done = own ? done : own.error();
-    if (done) {
-      done = co_await record(master.key(), own->holders);
-    }
-  }
-  if (done) {
-    done = co_await change_term(operation, master, std::move(event));
-  }
+  const auto done = co_await change_term(operation, master, std::move(event));
   co_return done;
 }
 

@@ -23,6 +23,6 @@ namespace topology::operations {
 
 // Stores the write term in which the master takes writes; see recovery::term::Open. `record` may be empty.
 [[nodiscard]] Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
-                                   const recovery::ReadOnlyMaster& known, const recovery::RecordHolders& record);
+                                   const recovery::ReadOnlyMaster& known);
 
 }  // namespace topology::operations

@@ -11,8 +11,7 @@ namespace topology::operations {
 namespace {
 
 std::optional<recovery::DataMark> last_data_mark(const Operation& operation, const Server& server) {
-  const auto& terms = operation.options.write_terms;
-  return terms && server.state.version.is_mariadb() ? terms->data_mark(server.key()) : std::nullopt;
+  return server.state.version.is_mariadb() ? operation.terms().data_mark(server.key()) : std::nullopt;
 }
 
 boost::asio::awaitable<Result<recovery::DataMark>> read_present_mark(const Operation& operation, Server& server) {
@@ -112,8 +111,7 @@ boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& s
 }
 
 boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
-  const auto& terms = operation.options.write_terms;
-  const auto process = terms ? terms->unflushed_process(server.key()) : std::nullopt;
+  const auto process = operation.terms().unflushed_process(server.key());
   if (process && !is_same_start(*process, server.state.started)) {
     const bool is_flushed = co_await was_shut_down(server);
     if (!is_flushed) {

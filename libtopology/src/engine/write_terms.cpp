@@ -45,11 +45,6 @@ bool restarts_what_it_stops(const Operation& operation, const ReplicationChannel
          ((kind == Kind::move || kind == Kind::move_replicas) && channel.uses_gtid());
 }
 
-bool is_writer(const Operation& operation, const Server& server) {
-  const auto term = term_of(operation, server);
-  return term && term->writer == server.key();
-}
-
 bool is_listed(const Operation& operation, const Server& replica) {
   const auto term = term_of(operation, replica);
   return term && term->find(replica.key()) != nullptr;
@@ -63,7 +58,7 @@ bool clears_relay_log(const mysql::Change& change, const ServerState& replica) {
 
 // Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
 boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
-  if (!operation.options.write_terms || !operation.options.write_terms->is_deposed(server.key())) {
+  if (!operation.terms().is_deposed(server.key())) {
     co_return false;
   }
   const auto read = co_await server.read();
@@ -74,7 +69,7 @@ boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server
 Result<void> check_release(const Operation& operation, const Server& server, const mysql::Change& change) {
   const auto* const role = std::get_if<mysql::SemiSyncSource>(&change);
   if (role == nullptr || role->enabled || server.state.read_only || !server.state.semi_sync.master_enabled ||
-      is_writer(operation, server) || !operation.options.write_terms->is_deposed(server.key())) {
+      is_writer(operation, server) || !operation.terms().is_deposed(server.key())) {
     return {};
   }
   return operation.refuse(Refusal::second_writer, "old master {} is not fenced, and would commit without semi-sync",
@@ -84,25 +79,28 @@ Result<void> check_release(const Operation& operation, const Server& server, con
 }  // namespace
 
 InstanceKey known_name(const Operation& operation, const InstanceKey& source) {
-  const auto& terms = operation.options.write_terms;
-  const auto probed = terms ? terms->last_probe(source) : nullptr;
+  const auto probed = operation.terms().last_probe(source);
   return probed ? probed->key : source;
 }
 
 std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member) {
-  const auto& terms = operation.options.write_terms;
-  return terms ? terms->find(member.key()) : std::nullopt;
+  return operation.terms().find(member.key());
 }
 
-std::optional<recovery::WriteTerm> declared_term_of(const Operation& operation, const Server& member) {
-  const auto& terms = operation.options.write_terms;
-  return terms ? terms->find_declared(member.key()) : std::nullopt;
+bool is_writer(const Operation& operation, const Server& server) {
+  const auto term = term_of(operation, server);
+  return term && term->writer == server.key();
+}
+
+bool needs_proof(const Operation& operation, const Server& member) {
+  const auto term = term_of(operation, member);
+  return term && term->needs_proof;
 }
 
 boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation, std::vector<Server*> servers,
                                                                      const Server* successor) {
-  const auto& terms = operation.options.write_terms;
-  const auto term = terms && !servers.empty() ? terms->find_restored(servers.front()->key()) : std::nullopt;
+  const auto* const terms = &operation.terms();
+  const auto term = !servers.empty() ? terms->find_restored(servers.front()->key()) : std::nullopt;
   if (!term) {
     co_return std::nullopt;
   }
@@ -129,9 +127,7 @@ boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& 
 }
 
 Done change_term(Operation& operation, const Server& member, recovery::TermEvent event) {
-  // Without Durability::wait, set-writeable does not say which server is the master.
-  const bool is_by_hand = operation.row != nullptr && operation.row->kind == Kind::read_only;
-  if (member.connect_options().model || !operation.options.write_terms || (is_by_hand && !term_of(operation, member))) {
+  if (member.connect_options().model || !(recovery::concerns_writer(event) || needs_proof(operation, member))) {
     co_return Result<void>();
   }
   if (const auto* const open = std::get_if<recovery::term::Open>(&event)) {
@@ -139,7 +135,7 @@ Done change_term(Operation& operation, const Server& member, recovery::TermEvent
   }
   auto done = co_await operation.check_lease();
   if (done) {
-    done = co_await operation.options.write_terms->change(member.key(), std::move(event));
+    done = co_await operation.terms().change(member.key(), std::move(event));
   }
   co_return done;
 }
@@ -160,15 +156,15 @@ recovery::term::Open opening_of(const Server& server, const std::vector<Server*>
 
 std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server& master,
                                         const std::vector<Server*>& replicas, std::uint32_t wait_count) {
-  const auto& terms = operation.options.write_terms;
-  const auto source = wait_count > 0 && term_of(operation, master) ? terms->last_probe(master.key()) : nullptr;
+  const auto& terms = operation.terms();
+  const auto source = wait_count > 0 && needs_proof(operation, master) ? terms.last_probe(master.key()) : nullptr;
   if (source == nullptr) {
     return {};
   }
   std::vector<recovery::PossibleAcker> possible;
   for (const auto* each : replicas) {
-    if (each->is_read() && !each->state.lacks_semi_sync_replica && terms->may_enlist(each->key())) {
-      possible.push_back({terms->last_probe(each->key()), each->state.semi_sync.replica_enabled});
+    if (each->is_read() && !each->state.lacks_semi_sync_replica && terms.may_enlist(each->key())) {
+      possible.push_back({terms.last_probe(each->key()), each->state.semi_sync.replica_enabled});
     }
   }
   const auto chosen = recovery::choose_ackers(std::move(possible), *source, wait_count + 1);
@@ -184,7 +180,7 @@ Result<void> check_process(const Operation& operation, const Server& server, con
   if (access == nullptr || access->access != mysql::WriteAccess::writable) {
     return {};
   }
-  if (server.is_checked_process() || !term_of(operation, server)) {
+  if (server.is_checked_process()) {
     return check_not_standby(operation, server);
   }
   return refusal("{} is left read-only: it has restarted since it was checked", server.key());
@@ -193,7 +189,7 @@ Result<void> check_process(const Operation& operation, const Server& server, con
 void note_result(const Operation& operation, const Server& server) {
   if (!server.connect_options().model && runs_both_threads(server.state)) {
     operation.ports.handle->stopped_replicas.erase(server.key());
-    operation.options.write_terms->end_interruption(server.key());
+    operation.terms().end_interruption(server.key());
   }
 }
 
@@ -203,7 +199,7 @@ boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& repli
     co_return;
   }
   auto& source = operation.server(known_name(operation, channel->source));
-  if (!is_writer(operation, source)) {
+  if (!is_writer(operation, source) || !needs_proof(operation, source)) {
     co_return;
   }
   const auto read = co_await source.read();
@@ -214,8 +210,7 @@ boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& repli
 }
 
 std::optional<OutsideSource> outside_source_of(const Operation& operation, const Server& member) {
-  const auto& terms = operation.options.write_terms;
-  return terms ? terms->outside_source(member.key()) : std::nullopt;
+  return operation.terms().outside_source(member.key());
 }
 
 bool is_standby(const Operation& operation, const Server& member) {
@@ -239,7 +234,7 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
   }
   if (stops && !server.connect_options().model && runs_both_threads(server.state) &&
       restarts_what_it_stops(operation, server.state.channels.front())) {
-    operation.options.write_terms->begin_interruption({server.key(), server.state.started});
+    operation.terms().begin_interruption({server.key(), server.state.started});
   }
   std::vector<std::pair<const Server*, recovery::TermEvent>> events;
   if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {

@@ -13,13 +13,11 @@ class WriteTerms {
  public:
   virtual ~WriteTerms() = default;
 
-  // Nothing unless the cluster has Durability::wait, and has been seen with a master.
+  // Nothing until the cluster has been seen with a master, or one has been stored.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
-  // The same, also under Durability::lose. There, only the writer and the baseline of its promotion are maintained.
-  [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_declared(const InstanceKey& member) const = 0;
-  // Under Durability::lose too. Nothing unless the record comes from a backup, and its writer has not been confirmed.
+  // Nothing unless the record comes from a backup, and its writer has not been confirmed.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const = 0;
-  // Returns when the resulting term is stored. Without Durability::wait it stores only a new writer, and does not fail.
+  // Returns when the resulting term is stored.
   // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
   [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;
   // A thread of the replica is about to be stopped, and is meant to run again. If the operation or its leader fails
@@ -29,17 +27,19 @@ class WriteTerms {
   [[nodiscard]] virtual bool is_interrupted(const InstanceKey& replica) const = 0;
   // Those of the server's present replicas that could acknowledge its commits, once they have the role.
   [[nodiscard]] virtual std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const = 0;
-  // An old master of a cluster with a term, until it has rejoined or an operator has made it writable.
+  // An old master, until it has rejoined or an operator has made it writable.
   [[nodiscard]] virtual bool is_deposed(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
   // The start of the server's process that was last seen as a master without flushing each commit.
   [[nodiscard]] virtual std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const = 0;
-  // From the end of its time as a master, also in a cluster without a term.
+  // From the end of its time as a master.
   [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
   // Under any name of the server; null if it has never answered.
   [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
   [[nodiscard]] virtual std::optional<OutsideSource> outside_source(const InstanceKey& member) const = 0;
+  // Whether a declaration would outlast the call.
+  [[nodiscard]] virtual bool keeps_declarations() const = 0;
   // Replaces or ends the declaration of the master's cluster, and returns when that is stored.
   [[nodiscard]] virtual operations::Done declare(InstanceKey master, std::optional<OutsideSource> source) = 0;
 };
@@ -49,8 +49,9 @@ namespace operations {
 // The name that write terms use for the source of a channel.
 [[nodiscard]] InstanceKey known_name(const Operation& operation, const InstanceKey& source);
 [[nodiscard]] std::optional<recovery::WriteTerm> term_of(const Operation& operation, const Server& member);
-// See WriteTerms::find_declared().
-[[nodiscard]] std::optional<recovery::WriteTerm> declared_term_of(const Operation& operation, const Server& member);
+[[nodiscard]] bool is_writer(const Operation& operation, const Server& server);
+// See DurabilityRules.
+[[nodiscard]] bool needs_proof(const Operation& operation, const Server& member);
 // For resumed work. A journal from a backup may be older than a change of the master, and must then be neither finished
 // nor undone. Returns a member that has written since the restored term began, as far as `servers` show. The intended
 // `successor` does not count while it takes writes. Reads the servers only if the term has been restored.
@@ -71,8 +72,7 @@ namespace operations {
 // the writer's log takes its place in the term. If that fails, a failover waits until the next review.
 [[nodiscard]] boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica,
                                                            const mysql::Change& change);
-// Stores what the term must say before the change is made. With Options::write_terms, the engine asks it
-// before every change.
+// Stores what the term must say before the change is made. The engine calls it before every change.
 [[nodiscard]] Done record_in_term(Operation& operation, Server& server, const mysql::Change& change);
 // Then this, with the session that will carry the change: a restart ends semi-sync, and may lose transactions.
 [[nodiscard]] Result<void> check_process(const Operation& operation, const Server& server, const mysql::Change& change);

@@ -69,13 +69,13 @@ boost::asio::awaitable<Result<SourceReading>> read_source(const Operation& opera
 Done store_declaration(Operation& operation, const Server& master, std::optional<OutsideSource> source) {
   auto done = co_await operation.check_lease();
   if (done && !master.connect_options().model) {
-    done = co_await operation.options.write_terms->declare(master.key(), std::move(source));
+    done = co_await operation.terms().declare(master.key(), std::move(source));
   }
   co_return done;
 }
 
 Result<void> check_is_master(const Operation& operation, const Server& master) {
-  if (!operation.options.write_terms) {
+  if (!operation.terms().keeps_declarations()) {
     return refusal("{} needs a supervisor, which stores the declaration", operation.row->name);
   }
   if (operation.options.fenced.contains(master.key())) {

@@ -220,15 +220,15 @@ Done prepare_reopening(Operation& operation, Server& server) {
   const bool is_replica = (replicas.empty() && !server.state.channels.empty()) ||
                           std::ranges::any_of(server.state.channels, is_started, &ReplicationChannel::io_thread);
   // An interrupted switchover leaves the writer with a channel from its successor.
-  const bool is_writer = term && &writer == &server;
-  if (is_replica && !is_writer && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
+  if (is_replica && !is_writer(operation, server) && std::ranges::count(replicas, &writer) == 0) {  // and no co-master
     const bool lacks_master =
         &writer != &server && (writer.has_failed() || (writer.is_read() && writer.state.read_only));
-    co_return lacks_master ? operation.refuse(Refusal::data_loss,
-                                              "{} is a replica, so its master {} would lack its commits (Durability is "
-                                              "\"wait\"); make that server writable or recover it",
-                                              server.key(), writer.key())
-                           : done;
+    co_return lacks_master
+        ? operation.refuse(
+              Refusal::data_loss,
+              "{} is a replica, so its master {} would lack its commits; make that server writable or recover it",
+              server.key(), writer.key())
+        : done;
   }
   auto others = replicas;
   others.insert(others.end(), writer.is_read() || writer.has_failed() ? 0 : 1, &writer);
@@ -248,7 +248,7 @@ Done prepare_reopening(Operation& operation, Server& server) {
   }
   done = co_await restore_roles(operation, server, replicas, known);
   if (done) {
-    done = co_await store_reopening(operation, server, replicas, known, operation.ports.record_holders);
+    done = co_await store_reopening(operation, server, replicas, known);
   }
   co_return done;
 }
@@ -334,8 +334,7 @@ Done change_role(Operation& operation, Server& server) {
     co_await release_sources(operation, server, changes);
   }
   if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
-    const auto possible =
-        term_of(operation, server) ? operation.options.write_terms->possible_ackers(server.key()).size() : 0;
+    const auto possible = operation.terms().possible_ackers(server.key()).size();
     std::ranges::transform(safety::still_commits(state, std::max<std::size_t>(possible, server.semi_sync_clients())),
                            std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }
@@ -350,8 +349,8 @@ Done change_role(Operation& operation, Server& server) {
 
 // An event that is enabled and a receiver that is started stay so, even if a later change fails.
 Done repair(Operation& operation, Server& server) {
-  // Under a write term, a role that an undo had lowered would pass for an operator's choice.
-  const bool keeps_roles = term_of(operation, server).has_value();
+  // Where a proof is needed, a role that an undo had lowered would pass for an operator's choice.
+  const bool keeps_roles = needs_proof(operation, server);
   const auto is_provisioning = [keeps_roles](const mysql::Change& change) {  // stays if a later change fails
     const bool is_role =
         std::holds_alternative<mysql::SemiSyncSource>(change) || std::holds_alternative<mysql::SemiSyncReplica>(change);

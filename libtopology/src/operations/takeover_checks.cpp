@@ -113,8 +113,9 @@ bool can_acknowledge(const Sibling& sibling) {
 // That of the master. If it commits alone for want of replicas, the cluster's record decides, as in a failover.
 SemiSync successor_role(const Operation& operation, const Server& master, const TakeoverSetup& setup) {
   auto role = master.state.semi_sync;
-  const auto recorded =
-      !role.master_enabled && term_of(operation, master) ? operation.options.last_master(master.key()) : std::nullopt;
+  const auto recorded = !role.master_enabled && needs_proof(operation, master)
+                            ? operation.options.last_master(master.key())
+                            : std::nullopt;
   if (recorded) {
     const auto ackers = static_cast<std::uint32_t>(std::ranges::count_if(setup.siblings, can_acknowledge)) +
                         (setup.has_account && !master.state.lacks_semi_sync_replica ? 1U : 0U);

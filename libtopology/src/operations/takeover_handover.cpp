@@ -272,20 +272,16 @@ Done Handover::run() {
   report.tls = plan_.tls;
   report.is_co_master = plan_.keeps_ring && !is_old_master_lost_;
   report.semi_sync_wait_count = plan_.wait_count;
-  // After a crash its channel would start again. Under a write term it is removed without waiting for stores and hooks.
-  const bool forgets_early = !plan_.keeps_ring && term_of(operation_, new_);
+  // After a crash its channel would start again, so it is removed without waiting for stores and hooks.
   std::vector<Task> first;
   first.push_back(publish());
-  if (forgets_early) {
+  if (!plan_.keeps_ring) {
     first.push_back(settle_successor(false));
   }
   co_await recovery::run_all(std::move(first));
   std::vector<Task> tasks;
   if (!is_old_master_lost_) {
     tasks.push_back(release_old_master());
-  }
-  if (!plan_.keeps_ring && !forgets_early) {
-    tasks.push_back(settle_successor(false));
   }
   for (const auto& key : plan_.siblings) {
     tasks.push_back(move_sibling(operation_.server(key)));
@@ -337,7 +333,7 @@ Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling si
   if (done && !by_gtid) {
     Changes stop{mysql::StopThreads{sibling.channel.name}};
     done = co_await operation.apply(replica, std::move(stop));
-  } else if (done && !operation.takeover && replica.state.semi_sync.replica_status && term_of(operation, replica)) {
+  } else if (done && !operation.takeover && replica.state.semi_sync.replica_status && needs_proof(operation, replica)) {
     // The old master is still the writer, so its term must learn what the replica has acknowledged.
     Changes stop{mysql::StopThreads{sibling.channel.name, mysql::ReplicationThreads::receiver}};
     done = co_await operation.apply(replica, std::move(stop));

@@ -118,8 +118,7 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
   for (auto* replica : replicas) {
     const auto read = co_await check_unread_follower(operation, *replica, candidate);
     if (!read) {  // a stored writer stays the master, and is recovered as such
-      const auto term = term_of(operation, candidate);
-      co_return term && term->writer == candidate.key() ? Result<bool>(true) : Result<bool>(read.error());
+      co_return is_writer(operation, candidate) ? Result<bool>(true) : Result<bool>(read.error());
     }
   }
   if (!can_replicas_testify(operation, candidate)) {

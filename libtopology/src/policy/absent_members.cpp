@@ -161,7 +161,7 @@ std::vector<InstanceKey> found_again(const FleetView& view,
 std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view) {
   const auto& record = view.record_of(cluster.id);
   std::vector<DeposedMaster> masters;
-  if (!record.has_term() || record.last_writer() != master.key() || record.members.size() <= cluster.members.size()) {
+  if (record.last_writer() != master.key() || record.members.size() <= cluster.members.size()) {
     return masters;
   }
   if (const auto* const successor = working_successor_of(master, record, view)) {
@@ -172,8 +172,8 @@ std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node&
     const auto* const node = view.find(key);
     const auto* const seen = node == nullptr ? nullptr : node->instance();
     if (seen != nullptr && !node->observation->check.last_check_valid && !seen->read_only && !seen->is_replica() &&
-        seen->semi_sync.master_status && has_no_replica_left(*node, master, *view.topology) &&
-        !view.note_on(key).deposed) {
+        (seen->semi_sync.master_status || !seen->replicas.empty()) &&
+        has_no_replica_left(*node, master, *view.topology) && !view.note_on(key).deposed) {
       masters.push_back(deposed_unseen(*node, master, cluster.id, view));
     }
   }

@@ -5,6 +5,7 @@
 #include "core/server_start.hpp"
 #include "core/stored_json.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "recovery/stored_term.hpp"
 
 namespace topology {
 
@@ -12,10 +13,6 @@ BOOST_DESCRIBE_STRUCT(RewindProgress, (),
                       (stage, data_id, logged, transactions, target, slave_position, saved_to, destroyed))
 BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
 BOOST_DESCRIBE_STRUCT(OutsideSource, (), (server, channel, tls, is_standby, former_master, is_closing))
-BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
-BOOST_DESCRIBE_STRUCT(CommitHolders, (),
-                      (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed,
-                       is_restored))
 
 }  // namespace topology
 
@@ -114,18 +111,6 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
   return {};
 }
 
-bool ClusterRecord::change_weak_term(const recovery::TermEvent& event) {
-  const auto* const open = std::get_if<recovery::term::Open>(&event);
-  const auto* const confirm = std::get_if<recovery::term::Confirm>(&event);
-  recovery::term::Open forced{.writer = open != nullptr      ? open->writer
-                                        : confirm != nullptr ? confirm->writer
-                                                             : last_writer()};
-  forced.is_forced = true;
-  // If the successor is lost before its next probe, its predecessor's last transactions must not look errant.
-  forced.baseline = open == nullptr ? TransactionSet() : open->baseline;
-  return forced.writer != last_writer() && change_term(forced);
-}
-
 bool ClusterRecord::observe(const recovery::TermEvent& event) {
   const auto before = holders;
   return change_term(event) && holders != before;
@@ -156,7 +141,7 @@ const Node* serving_master(const Topology& topology, const Cluster& cluster) {
                                                                                                               : nullptr;
 }
 
-// One that an earlier release has made writable, or that is left read-only, has no write term yet.
+// The successor of a journal that an earlier release has begun may have no write term.
 // A takeover whose journal was in a backup may have been followed by other changes of the master.
 ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor) {
   if (record.last_writer() != successor) {
@@ -200,7 +185,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
   if (std::exchange(record.successor, std::nullopt)) {  // an operator has chosen another master
     record.holders = {};
   }
-  record.holders.is_restored = record.holders.is_restored && record.has_term();  // a term needs a review for that
+  record.holders.is_restored = record.holders.is_restored && record.needs_proof();  // a term needs a review for that
   follow_value(record.wait_count, role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0, process);
   for (const auto& note : record.notes) {
     record.wait_count.wanted =
@@ -216,7 +201,7 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
     follow_value(record.waits_after_sync, role.wait_point == "AFTER_SYNC" ? 1 : 0, process);
   }
   follow_replicas(record, topology, master, is_changing);
-  if (record.has_term() && !master.observation->address.empty()) {
+  if (record.needs_proof() && !master.observation->address.empty()) {
     record.master_address = master.observation->address;
   }
   if (events != nullptr) {
@@ -245,7 +230,7 @@ ClusterRecord declared(ClusterRecord record, Durability durability) {
 
 std::optional<mysql::SemiSyncSource> last_source_role(const ClusterRecord& record) {
   // A master that has committed alone waits again if it has a replica.
-  const auto count = record.has_term() && record.wait_count.wanted > 0
+  const auto count = record.needs_proof() && record.wait_count.wanted > 0
                          ? std::max(1U, record.holders.wait_count)
                          : static_cast<std::uint32_t>(record.wait_count.actual);
   if (count == 0) {
@@ -291,9 +276,9 @@ Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::st
   if (!record || std::exchange(record->restoration, {}) == restoration || restoration.empty()) {
     return record;
   }
-  // Under "lose" too, any member may have replaced the recorded master since the backup.
-  record->holders.is_restored = record->names_writer();
-  if (record->has_term()) {
+  // Any member may have replaced the recorded master since the backup.
+  record->holders.is_restored = record->names_writer() && !record->is_standby();
+  if (record->needs_proof()) {
     // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
     record->started = {};
     for (auto& replica : record->replicas) {

@@ -74,7 +74,7 @@ struct ClusterRecord {
   std::vector<mysql::ScheduledEvent> events{};          // that run on the master
   std::vector<mysql::ScheduledEvent> missing_events{};  // that ran on its predecessor, and have not been enabled here
   Durability durability = Durability::undeclared;       // the declaration that the wanted values follow
-  CommitHolders holders{};                              // kept under Durability::wait
+  CommitHolders holders{};                              // see WriteTerm
   std::vector<InstanceKey> members{};                   // sorted; see follow_members()
   std::vector<MemberNote> notes{};
   std::optional<InstanceKey> successor{};  // promoted since `master` was last seen to take writes
@@ -102,21 +102,17 @@ struct ClusterRecord {
 
   // Whether the cluster has been seen with a master, and the server is that master or a member.
   [[nodiscard]] bool lists(const InstanceKey& server) const {
-    return last_writer().is_valid() && (last_writer() == server || std::ranges::binary_search(members, server));
+    return names_writer() && (last_writer() == server || std::ranges::binary_search(members, server));
   }
 
+  // False until the cluster has been seen with a master. From then on, last_writer() outranks the topology.
+  [[nodiscard]] bool names_writer() const noexcept { return last_writer().is_valid(); }
+  [[nodiscard]] DurabilityRules rules() const noexcept { return rules_of(durability); }
+  [[nodiscard]] bool needs_proof() const noexcept { return rules().needs_proof && names_writer(); }
   // The write term is stored in the fields that earlier releases read.
-  [[nodiscard]] bool has_term() const noexcept { return durability == Durability::wait && last_writer().is_valid(); }
-  // Whether last_writer() outranks the topology, which may not have shown a successor as the master yet.
-  [[nodiscard]] bool names_writer() const noexcept {
-    return durability != Durability::undeclared && last_writer().is_valid();
-  }
-  [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders}; }
+  [[nodiscard]] recovery::WriteTerm term() const { return {term_number, last_writer(), holders, rules().needs_proof}; }
   // Errors: those of recovery::next().
   [[nodiscard]] Result<void> change_term(const recovery::TermEvent& event);
-  // The rule without Durability::wait: the term is only the writer, its baseline and the number, and no opening is
-  // refused. Returns whether the writer has changed.
-  bool change_weak_term(const recovery::TermEvent& event);
   // For an event that cannot be refused. Returns whether the term has changed.
   bool observe(const recovery::TermEvent& event);
 
@@ -130,10 +126,10 @@ struct ClusterRecord {
 
   // It has something that a successor must get.
   [[nodiscard]] bool has_settings() const noexcept {
-    return durability != Durability::undeclared || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
+    return rules().manages_semi_sync || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
   }
   [[nodiscard]] bool is_worth_storing() const noexcept {
-    return has_settings() || members.size() > 1 || !notes.empty() || source;
+    return has_settings() || successor || members.size() > 1 || !notes.empty() || source;
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

@@ -15,7 +15,7 @@ class DrainPlanner {
   DrainPlanner(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view)
       : cluster_(cluster), leaving_(leaving), view_(view), topology_(*view.topology) {}
 
-  DrainPlan run(Durability durability) && {
+  DrainPlan run(DurabilityRules rules) && {
     find_master();
     for (const auto index : cluster_.members) {
       add_member(topology_.node(index));
@@ -36,7 +36,7 @@ class DrainPlanner {
           {Refusal::precondition,
            format("{} is the master, and no replica that stays could take its place", master_->key())});
     } else {
-      add_semi_sync(durability);
+      add_semi_sync(rules);
     }
     return std::move(plan_);
   }
@@ -90,7 +90,7 @@ class DrainPlanner {
   }
 
   // The successor of a master that leaves is taken to be one of its semi-sync replicas.
-  void add_semi_sync(Durability durability) {
+  void add_semi_sync(DurabilityRules rules) {
     const auto& role = master_->instance()->semi_sync;
     const auto left = ackers_ - (leaves(*master_) && ackers_ > 0 ? 1 : 0);
     plan_.wait_count = role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0;
@@ -98,10 +98,10 @@ class DrainPlanner {
         safety::still_commits(observed_state(*master_->instance()), left).empty()) {
       return;
     }
-    if (durability == Durability::lose || !waits_indefinitely(role)) {
+    if (rules.accepts_loss() || !waits_indefinitely(role)) {
       plan_.lower_wait_count = left;
     }
-    if (durability != Durability::lose) {
+    if (!rules.accepts_loss()) {
       plan_.objections.push_back(
           {Refusal::semi_sync, format("the master {} waits for {} semi-sync replica(s), and {} would remain; undrain "
                                       "another replica first, or use enable-semi-sync-replica",
@@ -122,8 +122,8 @@ class DrainPlanner {
 }  // namespace
 
 DrainPlan plan_drain(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view,
-                     Durability durability) {
-  return DrainPlanner(cluster, leaving, view).run(durability);
+                     DurabilityRules rules) {
+  return DrainPlanner(cluster, leaving, view).run(rules);
 }
 
 }  // namespace topology::supervisor

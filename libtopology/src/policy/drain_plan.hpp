@@ -20,6 +20,6 @@ struct DrainPlan {
 
 // Pure.
 [[nodiscard]] DrainPlan plan_drain(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view,
-                                   Durability durability);
+                                   DurabilityRules rules);
 
 }  // namespace topology::supervisor

@@ -67,26 +67,26 @@ class Scope {
     const auto* const cluster = lost_ ? &topology_.cluster_of(topology_.node(*lost_)) : nullptr;
     // During a promotion the lost master may head a cluster without the alias.
     const bool is_current = cluster != nullptr && cluster->id == details_.finding.cluster.id;
-    const auto declared = is_current ? details_.settings.durability(*cluster) : record.durability;
+    const auto rules = rules_of(is_current ? details_.settings.durability(*cluster) : record.durability);
     // A successor that is lost before its first probe still appears to replicate from its predecessor.
     if (record.successor == lost.key) {
       lost.standby_of.reset();
       lost.last_seen = lost.last_seen.united(record.holders.baseline);
     }
-    if (declared == Durability::wait && lost.standby_of && !is_confirmed_standby(lost)) {
+    if ((rules.needs_proof || record.last_writer() == lost.key) && lost.standby_of && !is_confirmed_standby(lost)) {
       lost.standby_of.reset();
     }
     const auto* const writer =
         lost.standby_of ? topology_.node(*topology_.find(*lost.standby_of)).instance() : lost.instance.get();
-    if (declared != Durability::undeclared && writer != nullptr && writer->read_only &&
+    if (rules.manages_semi_sync && writer != nullptr && writer->read_only &&
         (record.successor || !is_same_start(writer->started, record.started))) {
       lost.recorded_wait_count = static_cast<std::uint32_t>(record.wait_count.actual);
     }
-    lost.durability = lost.standby_of ? Durability::undeclared : declared;
+    lost.rules = lost.standby_of ? DurabilityRules() : rules;
     if (const auto* const node = view_.find(lost.key)) {
       lost.log_readers = log_readers_of(*view_.topology, *node).hosts;
     }
-    if (lost.durability != Durability::wait) {
+    if (!lost.rules.needs_proof) {
       return;
     }
     lost.stream_replica = record.stream.replica;

@@ -32,7 +32,7 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
     master.patience = settings.patience(cluster);
     master.is_intermediate = node.upstream() && !node.is_co_master;
     master.prefers_consistency = !master.is_intermediate && settings.prefers_consistency(cluster);
-    master.needs_acknowledgements = !master.is_intermediate && settings.durability(cluster) == Durability::wait;
+    master.needs_acknowledgements = !master.is_intermediate && rules_of(settings.durability(cluster)).needs_proof;
     for (const auto index : replicas) {
       const auto& replica = topology.node(index);
       master.replicas.push_back(replica.key());

@@ -5,7 +5,7 @@
 
 namespace topology::supervisor {
 
-// Under Durability::wait, if commits have waited for seconds and too few direct replicas receive. It needs the
+// Where a proof is needed, if commits have waited for seconds and too few direct replicas receive. It needs the
 // permission to recover intermediate masters. Pure.
 [[nodiscard]] std::vector<Repair> move_up_indirect_replica(const ClusterState& state);
 

@@ -9,7 +9,7 @@ Intent intent_of(const Cluster& cluster, const FleetView& view, const Supervisor
       .view = view,
       .master = view.topology->node(view.topology->writable_master(cluster).value_or(cluster.root)).key(),
       .pause = std::move(own.pause),
-      .durability = policy.durability(cluster),
+      .rules = rules_of(policy.durability(cluster)),
       .write_alone_after = own.write_alone_after,
       .recovers_master = policy.analysis.recovers_master(cluster),
       .restores_settings = own.restores_settings.value_or(policy.restores_settings),

@@ -10,7 +10,7 @@ struct Intent {
   const FleetView& view;
   InstanceKey master{};
   std::string pause{};  // describes it; "" without one
-  Durability durability = Durability::undeclared;
+  DurabilityRules rules{};
   std::chrono::seconds write_alone_after{0};
   bool recovers_master = false;
   bool restores_settings = false;

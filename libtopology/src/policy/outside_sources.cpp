@@ -219,7 +219,7 @@ ClusterRecord with_source(ClusterRecord record, std::optional<OutsideSource> sou
   record.is_closed_by_hand = false;
   if (record.is_standby()) {
     std::ranges::move(std::exchange(record.events, {}), std::back_inserter(record.missing_events));
-    return declared(std::move(record), Durability::undeclared);
+    return declared(std::move(record), {});
   }
   if (was_standby) {
     // As after a restart of the master, the opening restores the settings that are on record.

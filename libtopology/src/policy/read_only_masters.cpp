@@ -33,18 +33,18 @@ recovery::ReadOnlyMaster read_only_master(const FleetView& view, const FailureDe
   master.last_seen = lost.last_seen.united(details.pings.lost_commits);
   master.was_seen_writable = !std::ranges::all_of(details.pings.answered, &MasterLastSeen::read_only);
   const auto& record = view.record_of(finding.cluster.id);
-  master.durability = lost.durability;
+  master.rules = lost.rules;
   master.last_seen = master.last_seen.united(lost.holders.baseline);
-  if (lost.durability == Durability::wait && record.last_writer() == master.key) {
+  if (lost.rules.needs_proof && record.last_writer() == master.key) {
     master.holders = record.holders;
   }
-  // The same process has the role that an operator has left it with. Not so under a write term: an interrupted
+  // The same process has the role that an operator has left it with. Not so where a proof is needed: an interrupted
   // fence also leaves a server read-only with semi-sync off.
   const bool has_restarted = lost.instance && (record.master != master.key || lost.instance->uptime < just_started ||
                                                !is_same_start(lost.instance->started, record.started));
   const auto own = settings_at(master.key, *view.topology, details.settings);
-  if ((has_restarted || record.has_term()) && (own.restores_settings.value_or(details.settings.restores_settings) ||
-                                               lost.durability != Durability::undeclared)) {
+  if ((has_restarted || record.needs_proof()) &&
+      (own.restores_settings.value_or(details.settings.restores_settings) || lost.rules.manages_semi_sync)) {
     master.semi_sync = last_source_role(record);
   }
   if (lost.instance) {
@@ -67,7 +67,7 @@ std::optional<cluster::UnseenSuccessor> unseen_successor_of(const Node& master, 
   }
   const bool is_writer = record.last_writer() == master.key();
   const bool is_restored = is_writer && record.holders.is_restored;
-  const bool is_former_master = !is_writer && record.has_term() && record.find_replica(master.key()) == nullptr;
+  const bool is_former_master = !is_writer && record.needs_proof() && record.find_replica(master.key()) == nullptr;
   if (master.instance()->read_only
           ? !is_writer
           : !(is_restored || is_former_master) || std::ranges::any_of(master.replicas, acknowledges)) {

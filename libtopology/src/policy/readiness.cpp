@@ -265,9 +265,9 @@ class Assessment {
         contender.veto = "it accepts no new login: " + refused->error;
       }
     }
-    const auto durability = std::exchange(failure.lost.durability, Durability::undeclared);
+    const bool needs_proof = std::exchange(failure.lost.rules.needs_proof, false);
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
-    failure.lost.durability = durability;  // a missing proof is a point of its own
+    failure.lost.rules.needs_proof = needs_proof;  // a missing proof is a point of its own
     const auto ping = facts_.last_ping ? facts_.last_ping(master_.key()) : std::nullopt;
     std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes, ping),
                       std::back_inserter(result_.points));
@@ -400,7 +400,7 @@ class Assessment {
                                .failover_time = time_to_replace_silent_master + patience,
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
-                               .has_write_term = facts_.policy.durability(cluster_) == Durability::wait,
+                               .needs_proof = rules_of(facts_.policy.durability(cluster_)).needs_proof,
                                .now = facts_.view.now,
                                .if_not_rewound = if_not_rewound_});
     }

@@ -33,7 +33,7 @@ class DataPoints {
     if (answers_ && master_.read_only && !master_.is_replica()) {
       add_lost_history();
     }
-    if (lost_.durability == Durability::wait && choice_.successor) {
+    if (lost_.rules.needs_proof && choice_.successor) {
       add_missing_proof();
     }
     for (const auto& replica : replicas_) {

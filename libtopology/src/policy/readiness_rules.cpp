@@ -213,7 +213,7 @@ std::optional<Point> crash_safety(const JudgedServer& server) {
 
 std::optional<Point> unflushed_master(const JudgedServer& server) {
   const auto* const settings = server.settings;
-  if (!server.has_write_term || !server.is_master() || settings == nullptr ||
+  if (!server.needs_proof || !server.is_master() || settings == nullptr ||
       recovery::flushes_each_commit(settings->flush_log_at_commit.value_or(1), settings->sync_binlog.value_or(1))) {
     return std::nullopt;
   }
@@ -233,7 +233,7 @@ bool truncates_log_as_replica(const ServerVersion& version) {
 }
 
 std::optional<Point> role_in_option_file(const JudgedServer& server) {
-  if (!server.has_write_term || server.settings == nullptr || !server.settings->starts_as_semi_sync_replica) {
+  if (!server.needs_proof || server.settings == nullptr || !server.settings->starts_as_semi_sync_replica) {
     return std::nullopt;
   }
   const auto line =

@@ -21,7 +21,7 @@ struct JudgedServer {
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
   const mysql::FailoverSettings* master_settings = nullptr;
-  bool has_write_term = false;  // its cluster has Durability::wait
+  bool needs_proof = false;  // see DurabilityRules
   SystemTime now{};
   // What it means when it cannot be rewound; nothing unless its cluster allows automatic rebuilds.
   std::optional<ReadinessPoint::Severity> if_not_rewound{};

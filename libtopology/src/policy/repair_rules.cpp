@@ -45,7 +45,7 @@ std::optional<NodeIndex> source_of(const Node& successor) {
   return successor.master ? successor.master : successor.former_source;
 }
 
-Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, const FleetView& view) {
+Repair unfinished_promotion(const Node& successor, const FleetView& view) {
   const auto& key = successor.key();
   const auto& seen = *successor.instance()->primary_channel();
   const auto forget_source = [seen, read_only = successor.instance()->read_only](const ServerState& state) {
@@ -58,8 +58,7 @@ Repair unfinished_promotion(const Node& successor, const ClusterRecord& record, 
                         view.topology->node(*source_of(successor)).key());
   return {.point = point_with_command(ReadinessPoint::Kind::lost_history, key, std::move(problem)),
           .activity = Activity::completion,
-          .changes = forget_source,
-          .is_automatic = record.durability != Durability::undeclared || record.is_standby()};
+          .changes = forget_source};
 }
 
 class RepairRules {
@@ -71,7 +70,7 @@ class RepairRules {
       return {};
     }
     restore_source(record);
-    if (!record.has_term()) {  // see repair_roles()
+    if (!record.needs_proof()) {  // see repair_roles()
       restore_replicas(record);
       enforce_replicas();
     }
@@ -91,7 +90,7 @@ class RepairRules {
   using Kind = ReadinessPoint::Kind;
 
   [[nodiscard]] bool restores(const ClusterRecord& record) const {
-    return state_.intent.restores_settings || record.durability != Durability::undeclared;
+    return state_.intent.restores_settings || record.rules().manages_semi_sync;
   }
 
   Repair& add(Kind kind, const Node& node, std::string problem, bool is_automatic) {
@@ -241,7 +240,7 @@ class RepairRules {
       }
       auto& repair =
           add(Kind::semi_sync_replicas, *replica, "its receiver is running, but the master has no connection from it",
-              record.durability != Durability::undeclared || state_.intent.repairs_drift);
+              record.rules().manages_semi_sync || state_.intent.repairs_drift);
       repair.delay = std::chrono::seconds(2);
       repair.changes = [seen](const ServerState& state) { return restart_idle_receiver(state, seen); };
     }
@@ -349,10 +348,9 @@ std::vector<Repair> finish_promotion(const ClusterState& state) {
   }
   const auto& node = *writer;
   // The record names the master, wherever the channel has put that in the topology.
-  if ((record.names_writer() || record.is_standby()) && record.has_former_source &&
-      node.observation->check.last_check_valid && source_of(node) &&
+  if (record.has_former_source && node.observation->check.last_check_valid && source_of(node) &&
       std::ranges::binary_search(record.members, view.topology->node(*source_of(node)).key())) {
-    return {unfinished_promotion(node, record, view)};
+    return {unfinished_promotion(node, view)};
   }
   const auto& root = view.topology->node(state.cluster.root);
   const auto& old_master = view.note_on(root.key()).deposed;
@@ -372,7 +370,7 @@ std::vector<Repair> finish_promotion(const ClusterState& state) {
       !node.instance()->read_only) {
     return {};
   }
-  return {unfinished_promotion(node, record, view)};
+  return {unfinished_promotion(node, view)};
 }
 
 }  // namespace topology::supervisor

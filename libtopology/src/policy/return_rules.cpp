@@ -165,8 +165,7 @@ std::vector<Repair> stop_stranded_ackers(const ClusterState& state) {
     const auto& source = view.topology->node(*replica.master);
     const auto& deposed = view.note_on(source.key()).deposed;
     const bool is_fenced = source.observation->check.last_check_valid && source.instance()->read_only;
-    if (!deposed || is_fenced || !view.record_of(deposed->cluster_id).has_term() ||
-        stops_of_acknowledging(*replica.instance(), source.key()).empty()) {
+    if (!deposed || is_fenced || stops_of_acknowledging(*replica.instance(), source.key()).empty()) {
       continue;
     }
     operations::Request request("repair", key);
@@ -195,8 +194,7 @@ std::vector<Repair> move_stranded_replicas(const ClusterState& state) {
     request.is_lost_replica = true;
     auto& repair = repairs.emplace_back(repair_by(std::move(request), Activity::replica_move,
                                                   format("cannot move lost replica {} to {}", key, master->key())));
-    if (state.record.has_term() && state.record.successor == master->key() &&
-        master->observation->check.last_check_valid) {
+    if (state.record.successor == master->key() && master->observation->check.last_check_valid) {
       repair.backoff = {1s, 1s};  // a successor that was lost is back, and is about to be made writable
     }
     const auto& loss = *state.view.note_on(key).lost;

@@ -242,7 +242,7 @@ class RoleRules {
 }  // namespace
 
 std::vector<Repair> repair_roles(const ClusterState& state) {
-  if (!state.record.has_term() || unseen_successor_of(*state.master, state.record, *state.view.topology)) {
+  if (!state.record.needs_proof() || unseen_successor_of(*state.master, state.record, *state.view.topology)) {
     return {};
   }
   return RoleRules(state).run(state.readings.ping);

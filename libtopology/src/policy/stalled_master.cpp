@@ -140,8 +140,7 @@ bool StalledMaster::note_progress(const ClusterState& state, std::span<const Nod
 void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   const auto& intent = state.intent;
   const auto& master = *state.view.find(intent.master);
-  const bool is_managed =
-      intent.durability != Durability::undeclared && intent.recovers_master && !state.readings.may_be_deposed;
+  const bool is_managed = intent.rules.manages_semi_sync && intent.recovers_master && !state.readings.may_be_deposed;
   auto ready = ready_replicas(master, state.view);
   const bool can_be_replaced = std::ranges::all_of(ready, can_be_frozen);  // that precedes its fence
   // A master that may write alone is not replaced by replicas that cannot connect to it.

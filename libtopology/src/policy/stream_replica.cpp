@@ -35,7 +35,7 @@ bool qualifies(const Node& replica, const ClusterRecord& record, const FleetView
   return seen.read_only && seen.log_bin && seen.log_replica_updates && seen.binlog_filters.empty() &&
          seen.channels.size() == 1 && channel.is_replicating() && !channel.has_filters &&
          channel.sql_delay.count() == 0 && replica.errant_gtid_set.empty() &&
-         downtime_of(*view.annotations, replica.key(), view.now) == nullptr && (!record.has_term() || is_in_term);
+         downtime_of(*view.annotations, replica.key(), view.now) == nullptr && (!record.needs_proof() || is_in_term);
 }
 
 const Node* best_replica(const ClusterRecord& record, const FleetView& view) {

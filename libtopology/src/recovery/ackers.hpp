@@ -1,4 +1,4 @@
-// Chooses the semi-sync replicas of a master under Durability::wait.
+// Chooses the semi-sync replicas of a master whose successor needs a proof.
 #pragma once
 
 #include <memory>

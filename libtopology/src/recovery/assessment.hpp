@@ -49,7 +49,6 @@ struct SeenHistory {
 struct Successor {
   InstanceKey key;
   const ServerState* state = nullptr;  // null if it does not answer
-  Durability durability = Durability::undeclared;
 };
 
 // What is given up if the cluster continues from `server`, a replaced master or a replica that has stayed with it; ""
@@ -64,8 +63,8 @@ struct Survivors {
   std::vector<Contender> replicas{};    // also those that do not answer
 };
 
-// The same for one of these replicas, if it took writes as it is: no server is stopped, moved or caught up. Under
-// Durability::wait that needs the proof of a failover, or all transactions of a whole master.
+// The same for one of these replicas, if it took writes as it is: no server is stopped, moved or caught up. With
+// DurabilityRules::needs_proof, that needs the proof of a failover, or all transactions of a whole master.
 [[nodiscard]] std::string describe_missed_commits(const Contender& server, const LostMaster& last,
                                                   const Survivors& survivors);
 

@@ -17,7 +17,7 @@ namespace {
 // since its last ping, it would have lived for the whole timeout without answering another one.
 bool only_ackers_count(const Situation& situation, std::span<const Contender> all) {
   constexpr std::chrono::seconds least_timeout{5};
-  if (situation.lost.durability == Durability::wait && !situation.policy.accept_any_loss) {
+  if (situation.lost.rules.needs_proof && !situation.policy.accept_any_loss) {
     return true;  // or else the choice is refused for lack of proof
   }
   const auto& pings = situation.lost.pings.answered;

@@ -136,7 +136,7 @@ Choice choose_successor(const LostMaster& lost, std::span<const Contender> conte
     choice.missing_count = count_missing(candidates.seen, selection.result);
     choice.refusal = refuse_loss(choice, selection.successor->key(), lost, policy);
   }
-  if (choice.refusal.empty() && lost.durability == Durability::wait && !policy.accept_any_loss) {
+  if (choice.refusal.empty() && lost.rules.needs_proof && !policy.accept_any_loss) {
     const auto doubt = doubt_about_durability(lost, contenders, *selection.successor->contender, selection.result);
     choice.refusal = doubt.empty() ? ""
                                    : "the failover waits (Durability is \"wait\"): " + doubt + "; start " +

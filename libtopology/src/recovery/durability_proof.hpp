@@ -1,4 +1,4 @@
-// Proves, before a promotion, that the successor gets every acknowledged commit (Durability::wait).
+// Proves, before a promotion, that the successor gets every acknowledged commit (DurabilityRules::needs_proof).
 //
 // The proof rests on LostMaster::holders, which survives an election and uses no clock of a node. The master's last
 // pings are newer, and can only refute it. See docs/develop/decisions/0025-the-write-term.md.

@@ -142,12 +142,8 @@ std::string describe_abandoned_commits(const ServerState& server, const Successo
       return text;
     }
   }
-  const auto* const seen = index ? topology.node(*index).instance() : nullptr;
-  const bool may_predate_promotion = seen != nullptr && seen->read_only;
-  return successor.durability == Durability::wait || may_predate_promotion
-             ? format("{} cannot be compared with the newer master {}; start or recover that server instead",
-                      server.key, successor.key)
-             : "";
+  return format("{} cannot be compared with the newer master {}; start or recover that server instead", server.key,
+                successor.key);
 }
 
 }  // namespace topology::recovery

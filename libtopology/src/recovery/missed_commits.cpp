@@ -17,12 +17,12 @@ const ReplicationChannel* direct_channel(const Contender& replica, const LostMas
   return channel != nullptr && is_from(*channel, master) ? channel : nullptr;
 }
 
-// Its own relay log counts only if it is being applied, and not at all under Durability::wait.
+// Its own relay log counts only if it is being applied, and not at all where a proof is needed.
 std::string compare_with_replicas(const Contender& server, const LostMaster& last, const Survivors& survivors) {
   const auto readable = readable_among(survivors.replicas);
   const auto history = MasterHistory::make(last, readable);
   const auto* const applied = source_channel(server.state, last);
-  const bool applies = last.durability != Durability::wait && applied != nullptr && is_started(applied->sql_thread);
+  const bool applies = !last.rules.needs_proof && applied != nullptr && is_started(applied->sql_thread);
   const auto has = history->part_of(applies ? server.state.received : server.state.executed, server);
   const auto* const own = direct_channel(server, last);
   for (const auto* holder : readable) {
@@ -69,7 +69,7 @@ std::string describe_missed_commits(const Contender& server, const LostMaster& l
   if (!missed.empty()) {
     return format("{}; use {}", missed, master == nullptr ? "recover" : "force-master-failover");
   }
-  if (last.durability != Durability::wait) {
+  if (!last.rules.needs_proof) {
     return "";
   }
   if (const auto filters = doubt_about_filters(server, last); !filters.empty()) {

@@ -21,8 +21,7 @@ SemiSyncPlan plan_semi_sync(const LostMaster& lost, const ServerState& successor
   const auto wanted = std::max({1U, now.master_wait_for_replica_count, lost.recorded_wait_count,
                                 was_on ? lost.instance->semi_sync.master_wait_for_replica_count : 0U});
   mysql::SemiSyncSource plan{.enabled = ackers > 0, .wait_for_replica_count = std::min(wanted, ackers)};
-  const bool waits =
-      lost.holders.wait_count > 0 || (lost.durability == Durability::wait && lost.recorded_wait_count > 0);
+  const bool waits = lost.holders.wait_count > 0 || (lost.rules.needs_proof && lost.recorded_wait_count > 0);
   if (waits && now.master_timeout < endless_semi_sync_timeout) {
     plan.timeout = endless_semi_sync_timeout;
   }

@@ -181,7 +181,7 @@ const Contender* find_readable(const std::vector<Contender>& replicas, const Ins
 
 bool is_proven_by_record(const CertificateEvidence& evidence) {
   const auto& lost = evidence.lost;
-  if (lost.durability != Durability::wait || lost.instance == nullptr || evidence.successor_set.empty()) {
+  if (!lost.rules.needs_proof || lost.instance == nullptr || evidence.successor_set.empty()) {
     return false;
   }
   const auto waits_before_commit = [](const SemiSync& master) {
@@ -202,7 +202,7 @@ SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence) {
     proof.gap = gap_in_time(evidence, holds_until);
   }
   if (proof.gap.empty()) {
-    proof.gap = evidence.lost.durability == Durability::wait ? gap_in_term(evidence) : gap_in_replicas(evidence);
+    proof.gap = evidence.lost.rules.needs_proof ? gap_in_term(evidence) : gap_in_replicas(evidence);
   }
   if (proof.gap.empty()) {
     proof.gap = gap_in_baseline(evidence);

@@ -15,7 +15,7 @@ struct SemiSyncProof {
 // Precondition: there is an answered ping.
 [[nodiscard]] SemiSyncProof prove_semi_sync(const CertificateEvidence& evidence);
 
-// Under Durability::wait, the cluster's record proves the same without recent pings.
+// Where a proof is needed, the cluster's record proves the same without recent pings.
 [[nodiscard]] bool is_proven_by_record(const CertificateEvidence& evidence);
 
 // The replica was connected to the master and acknowledged what it received. Its own status goes on saying so when it

@@ -83,7 +83,7 @@ std::string cannot_apply(const Contender& contender, const Situation& situation)
 // A replica that did replicate, or a ping of the master, would show what it lacks. So does a write term.
 std::string may_be_stale(const Contender& contender, const Situation& situation) {
   const auto is_stale = [](const Contender* server) { return !server->staleness.empty(); };
-  const bool has_proof = situation.lost.durability == Durability::wait && situation.lost.holders.wait_count > 0;
+  const bool has_proof = situation.lost.rules.needs_proof && situation.lost.holders.wait_count > 0;
   return !has_proof && situation.lost.pings.answered.empty() && std::ranges::all_of(situation.servers, is_stale)
              ? "may lack any number of transactions: " + contender.staleness
              : "";

@@ -40,7 +40,7 @@ class Transition {
     if (!open.is_forced && term_.writer != open.writer && term_.writer != open.revoked) {
       return (*this)(term::Confirm{open.writer});
     }
-    if (!open.is_forced && !missing.empty()) {
+    if (!open.is_forced && term_.needs_proof && !missing.empty()) {
       return loss_refusal(format("{} lacks commits that may have been acknowledged ({})", open.writer, brief(missing)));
     }
     // A crashed writer's log may end in commits that were never acknowledged, so its baseline rises only when needed.
@@ -268,9 +268,20 @@ const ReplicaProcess* WriteTerm::find(const InstanceKey& replica) const {
   return found == holders.replicas.end() ? nullptr : &*found;
 }
 
+bool concerns_writer(const TermEvent& event) noexcept {
+  return std::holds_alternative<term::Open>(event) || std::holds_alternative<term::Return>(event) ||
+         std::holds_alternative<term::Confirm>(event);
+}
+
 Result<WriteTerm> next(WriteTerm term, const TermEvent& event) {
+  if (!term.needs_proof && !concerns_writer(event)) {
+    return term;
+  }
   if (const auto done = std::visit(Transition(term), event); !done) {
     return done.error();
+  }
+  if (!term.needs_proof) {
+    term.holders = {.baseline = term.holders.baseline, .is_restored = term.holders.is_restored};
   }
   return term;
 }

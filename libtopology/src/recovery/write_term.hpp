@@ -1,4 +1,4 @@
-// The write term of a cluster with Durability::wait, and the function that changes it.
+// The write term of a cluster, and the function that changes it.
 #pragma once
 
 #include <variant>
@@ -14,6 +14,8 @@ struct WriteTerm {
   std::uint64_t number = 0;  // rises each time a server is made writable
   InstanceKey writer{};
   CommitHolders holders{};
+  // See DurabilityRules. Otherwise no replica is listed, and the baseline is that of the writer's promotion.
+  bool needs_proof = true;
 
   // Null if the replica is not listed. The process is the oldest whose acknowledgements the baseline may lack.
   [[nodiscard]] const ReplicaProcess* find(const InstanceKey& replica) const;
@@ -105,6 +107,9 @@ struct RaiseBaseline {
 
 using TermEvent = std::variant<term::Open, term::Return, term::Confirm, term::Admit, term::LowerCount, term::Review,
                                term::Pinged, term::RelayLogRead, term::Discard, term::Restarted, term::RaiseBaseline>;
+
+// Whether the event is about which server is the writer. A term that needs no proof ignores the others.
+[[nodiscard]] bool concerns_writer(const TermEvent& event) noexcept;
 
 // Pure. Errors: Refusal::data_loss, for Open and Confirm only.
 [[nodiscard]] Result<WriteTerm> next(WriteTerm term, const TermEvent& event);

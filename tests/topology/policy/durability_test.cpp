@@ -69,7 +69,7 @@ struct Declared {
       if (fleet.check(name).last_check_valid) review.before.push_back(observed_state(fleet[name]));
     }
     review.after = review.before;
-    if (record.has_term()) record.observe(review);
+    if (record.needs_proof()) record.observe(review);
     record = decode_cluster_record(encode(record)).value();
   }
 

@@ -432,7 +432,7 @@ TEST_CASE("under Durability wait, the cluster's record stands in for pings that 
   master.semi_sync = last(given).semi_sync;
   master.semi_sync.master_timeout = topology::endless_semi_sync_timeout;
   given.lost.pings = {};
-  given.lost.durability = topology::Durability::wait;
+  given.lost.rules = rules_of(topology::Durability::wait);
   given.lost.holders = {.wait_count = 1, .baseline = mysql(own(90)), .replicas = {{key("db2")}, {key("db3")}}};
   for (auto& replica : given.after) {
     replica.state.channels.front().io_thread = topology::ThreadState::stopped;

@@ -31,7 +31,7 @@ Replicas waiting_cluster() {
   master.semi_sync.master_timeout = topology::endless_semi_sync_timeout;
   master.semi_sync.master_clients = 2;
   cluster.lost.instance = std::make_shared<const topology::Instance>(std::move(master));
-  cluster.lost.durability = Durability::wait;
+  cluster.lost.rules = rules_of(Durability::wait);
   cluster.lost.holders = {
       .wait_count = 1, .baseline = mariadb("0-1-3"), .replicas = {{key("db2"), {}}, {key("db3"), {}}}};
   return cluster;
@@ -52,7 +52,7 @@ TEST_CASE("A replica's own relay log counts while its applier runs, except under
   auto& own = cluster.contenders.front().state;
   own.executed = mariadb("0-1-6");
   CHECK_THAT(missed(cluster), Contains("db2:3306 has not applied"));
-  cluster.lost.durability = Durability::undeclared;
+  cluster.lost.rules = rules_of(Durability::undeclared);
   CHECK(missed(cluster).empty());
   own.channels.front().sql_thread = ThreadState::stopped;
   CHECK_THAT(missed(cluster), Contains("db2:3306 has not applied"));

@@ -106,7 +106,6 @@ struct Ports {
   std::shared_ptr<Handle> handle = std::make_shared<Handle>();
   // Whether run_hooks would run commands. If it is empty, a takeover prepares for them, which lengthens its window.
   std::function<bool(HookMoment)> has_hooks{};
-  recovery::RecordHolders record_holders{};  // called before set-writeable opens a master
   OnServersRead on_servers_read{};
   // Returns when the progress is stored, and the server is marked as incomplete. When `record` announces a copy, the
   // stored stage must become `replaced`.

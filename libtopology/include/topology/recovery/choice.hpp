@@ -37,8 +37,8 @@ struct LostMaster {
   MasterPings pings = {};
   // Set if it was a co-master and its partner was the cluster's master.
   std::optional<InstanceKey> standby_of = {};
-  Durability durability = Durability::undeclared;
-  CommitHolders holders = {};  // counts only under Durability::wait
+  DurabilityRules rules = {};
+  CommitHolders holders = {};  // counts only with rules.needs_proof
   // Former holders that now replicate elsewhere in its cluster. It may still have counted their connections.
   std::uint32_t moved_holders = 0;
   // Holders that restarted before one of its last pings. The baseline covers the relay logs that they have lost.
@@ -47,7 +47,7 @@ struct LostMaster {
   std::uint32_t recorded_wait_count = 0;
   bool refuses_connections = false;        // Judgement::is_refused, when its recovery began
   std::vector<std::string> log_readers{};  // LogReaders::hosts
-  // Durability::wait: the replica whose readers are promised that the successor has all that they have got.
+  // With rules.needs_proof: the replica whose readers are promised that the successor has all that they have got.
   InstanceKey stream_replica{};
 };
 
@@ -159,7 +159,7 @@ struct Choice {
 //     stale.
 //  2. The successor has, or gets before it is promoted, every transaction that any readable replica has received and
 //     that may have been acknowledged. If no candidate can, or two have diverged, nobody is chosen. Where GTIDs do not
-//     tell, the position in the master's binary log does. Under Durability::wait, no replica is chosen without proof
+//     tell, the position in the master's binary log does. With rules.needs_proof, no replica is chosen without proof
 //     that it gets every acknowledged commit, unless the loss is accepted.
 //  3. Plain candidates come before second choices (downtimed, delayed, filtered, no log_replica_updates), those before
 //     replicas that most others cannot follow, and those before replicas with transactions, sources or binary log

@@ -38,9 +38,6 @@ struct DonorRequest {
   std::string binlog_file;  // of the dead master, in which the replicas have stopped; "" when it is not known
 };
 
-// Replaces the holders on record for a master, and returns when they are stored.
-using RecordHolders = std::function<boost::asio::awaitable<Result<void>>(InstanceKey master, CommitHolders)>;
-
 struct RecoveryOptions {
   // How to reach a server. Must not block or throw.
   std::function<mysql::ConnectOptions(const InstanceKey&)> connect_options;
@@ -55,9 +52,8 @@ struct RecoveryOptions {
   // Called for each replica when hooks have taken their time: promotion rule, veto and second choice may be others now.
   // Must not block or throw.
   std::function<void(Contender&)> renew = [](Contender&) {};
-  // Called once the successor is promoted, before it is published and the other replicas are moved: the moment to begin
-  // fencing the old master. May be empty. Must not block or throw. With `write_terms`, the successor may be final
-  // before it is writable, and the call comes then.
+  // Called once the successor is stored as the writer, before it is made writable and the other replicas are moved: the
+  // moment to begin fencing the old master. May be empty. Must not block or throw.
   std::function<void(const RecoveryReport&)> on_promoted = {};
   // For MySQL without gtid_mode=ON. Without markers only replicas at exactly the successor's position follow it.
   PseudoGtid pseudo_gtid = {};
@@ -71,9 +67,8 @@ struct RecoveryOptions {
   std::chrono::milliseconds rescue_timeout{30'000};  // for starting the donor and replicating from it
   // Called when the master has returned during a rescue; start_donor should then return soon. May be empty.
   std::function<void()> cancel_donor = {};
-  RecordHolders record_holders = {};             // called by open_master() before the master takes writes; may be empty
   OnServersRead on_servers_read = {};            // called by recover_master() before it moves a replica; may be empty
-  std::shared_ptr<WriteTerms> write_terms = {};  // set by a Supervisor
+  std::shared_ptr<WriteTerms> write_terms = {};  // set by a Supervisor; otherwise the journal has the write term
   // apply_timeout also ends the wait for an applier that makes progress. ChoicePolicy::accept_any_loss implies this.
   bool is_apply_timeout_total = false;
   // A replica that accepts no new login is read and stopped through such a connection, and is not promoted. May be
@@ -132,7 +127,8 @@ boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, Rec
 // reported. It refuses when a replica has got another source since it was measured: somebody else is at work there.
 //
 // With a journal it goes on where that ends: the other program's sessions are closed first, nothing that is in effect
-// already is done again, and a server that was being opened for writes is the successor, unless it is gone.
+// already is done again, and a server that was stored as the writer is the successor. If that server has failed,
+// RecoveryReport::has_lost_successor is set, and it needs a recovery of its own.
 //
 // Returns in any case, within the sum of its timeouts and what the hooks and relay logs take. Options, failure and
 // ports must be alive until it does. Runs on the caller's executor, which must run one handler at a time.

@@ -24,11 +24,11 @@ struct ReadOnlyMaster {
   std::optional<ServerIdentity> identity = std::nullopt;  // no other server at its address is opened
   // It has been watched since it took writes, so last_seen has its whole history and the replicas' extras are errant.
   bool was_seen_writable = false;
-  // The role that it had before its restart, which is restored before it takes writes. Except under Durability::wait,
+  // The role that it had before its restart, which is restored before it takes writes. Without rules.needs_proof,
   // that needs enough replicas that can acknowledge.
   std::optional<mysql::SemiSyncSource> semi_sync = std::nullopt;
-  Durability durability = Durability::undeclared;
-  CommitHolders holders = {};  // as on record, under Durability::wait
+  DurabilityRules rules = {};
+  CommitHolders holders = {};  // as on record, with rules.needs_proof
 };
 
 namespace detail {

@@ -83,7 +83,7 @@ struct RecoveryReport {
   std::vector<StepReport> steps{};
   std::vector<std::string> errors{};
   CommitHolders holders{};  // of the successor of a master, since it was made writable
-  // Under Durability::wait: the successor failed while it was made writable. It may have acknowledged commits, so it
+  // The successor failed while it was made writable. It may have acknowledged commits, so it
   // is the master, and needs a recovery of its own.
   bool has_lost_successor = false;
 

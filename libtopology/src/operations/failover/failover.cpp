@@ -14,7 +14,7 @@
 namespace topology::recovery {
 
 bool Failover::has_stored_writer() const {
-  const auto term = declared_term_of(context.engine, context.engine.server(lost.key));
+  const auto term = term_of(context.engine, context.engine.server(lost.key));
   return term && std::ranges::count(interrupted.promoted, term->writer) > 0;
 }
 

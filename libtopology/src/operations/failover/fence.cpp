@@ -23,7 +23,7 @@ Choice choose_before_fence(const Failover& failover) {
   auto policy = failover.policy;
   policy.fail_if_applier_behind = false;
   auto living = failover.lost;
-  living.durability = Durability::undeclared;
+  living.rules.needs_proof = false;
   return choose_successor(living, known, policy);
 }
 
@@ -132,7 +132,7 @@ boost::asio::awaitable<bool> fence_old_master(Failover& failover, LivingMaster& 
         failover.context.show_running(Step::fence, {}, "waiting for a replica to receive the last transactions");
     co_await failover.replicas.receive(master.end()->transactions);
     failover.lost.last_seen = master.committed();
-    failover.lost.durability = Durability::undeclared;  // the master itself is the proof
+    failover.lost.rules.needs_proof = false;  // the master itself is the proof
     failover.policy.acceptable_loss = 0;
     failover.is_master_fenced = true;
   }

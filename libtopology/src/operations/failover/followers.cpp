@@ -90,9 +90,9 @@ std::string why_cannot_repoint(const Failover& failover, const NewMaster& master
   // The move deletes the relay log of an applier that has failed. Only a semi-sync replica for the successor is worth
   // that.
   const auto* const channel = replica.channel();
-  const bool gives_up_relay_log = failover.policy.accept_any_loss &&
-                                  failover.failure.lost.durability == Durability::wait && channel != nullptr &&
-                                  !is_started(channel->sql_thread) && channel->last_sql_errno != 0;
+  const bool gives_up_relay_log = failover.policy.accept_any_loss && failover.failure.lost.rules.needs_proof &&
+                                  channel != nullptr && !is_started(channel->sql_thread) &&
+                                  channel->last_sql_errno != 0;
   const auto own = master.lacks(gives_up_relay_log ? state.executed : state.received, replica, failover);
   const auto successor = master.replica->key().to_string();
   if (!own.empty()) {
@@ -144,8 +144,8 @@ asio::awaitable<void> repoint_replica(Failover& failover, const NewMaster& maste
         applied ? "" : successor.to_string() + " does not have what it has yet to apply: " + applied.error().message();
   }
   if (!blocker.empty()) {
-    if (failover.options.write_terms && !replica.server().connect_options().model) {
-      failover.options.write_terms->end_interruption(replica.key());  // it stays stopped on purpose
+    if (!replica.server().connect_options().model) {
+      failover.context.engine.terms().end_interruption(replica.key());  // it stays stopped on purpose
     }
     report_lost(std::move(blocker));
     co_await detach_lost_replica(failover, successor, replica, begun);

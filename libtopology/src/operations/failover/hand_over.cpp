@@ -118,8 +118,8 @@ HandOver::Task HandOver::settle_successor() {
     context_.failed(Step::promote, begun, successor_.key(),
                     "may be read-only after a restart: " + persisted.error().message());
   }
-  // With Durability::wait, commits go on waiting for a replica that is only slow.
-  if (failover_.failure.lost.durability != Durability::wait) {
+  // Where a proof is needed, commits go on waiting for a replica that is only slow.
+  if (!failover_.failure.lost.rules.needs_proof) {
     co_await wait_on(repointed_);
     co_await match_semi_sync_to_followers(failover_, master_);
   }

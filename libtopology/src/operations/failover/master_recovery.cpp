@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "engine/write_terms.hpp"
+#include "engine/journaled_terms.hpp"
 #include "operations/failover/failover.hpp"
 #include "operations/failover/living_master.hpp"
 #include "operations/failover/successor_search.hpp"
@@ -140,6 +140,9 @@ asio::awaitable<RecoveryReport> detail::recover_master(MasterFailure failure, Re
   RecoveryContext context(executor, ports, options);
   context.report.uid = failure.uid;
   context.report.failed = failure.lost.key;
+  context.engine.journaled_term = operations::read_term(
+      failure.journal,
+      {.writer = failure.lost.key, .holders = failure.lost.holders, .needs_proof = failure.lost.rules.needs_proof});
   ReplicaSessions replicas(executor, std::move(failure.replicas), failure.lost, options, context);
   Failover failover{failure, options, context, replicas};
   LivingMaster old_master(failure, options, context, failover.interrupted.has_closed_master);

@@ -3,8 +3,7 @@
 // The replica has caught up, and no replica acknowledges to the old master. The journal names the replica first, so
 // that a later leader knows which server may take writes. Replication is stopped next, then semi-sync is configured,
 // so that the first commit is protected, and then the new writer is stored. That is the point of no return: promote()
-// ends there, so that the replicas are moved while finish_promotion() turns read_only off. In a cluster without a
-// declared durability, a promotion can fail until the server is writable, so promote() does that too.
+// ends there, so that the replicas are moved while finish_promotion() turns read_only off.
 #include "operations/failover/promotion.hpp"
 
 #include <algorithm>
@@ -45,7 +44,7 @@ asio::awaitable<Result<void>> store_term(Failover& failover, const NewMaster& ma
   open.role = before.read_only ? open.role : before.semi_sync;
   open.baseline = master.transactions;
   open.replicas = std::move(semi_sync_replicas);
-  open.is_forced = failover.policy.accept_any_loss || failover.lost.durability != Durability::wait;
+  open.is_forced = failover.policy.accept_any_loss || !failover.lost.rules.needs_proof;
   TermEvent event = std::move(open);
   failover.report.holders = next({.writer = failover.lost.key}, event).value().holders;
   if (is_writer(failover, master) && !before.read_only) {  // a co-master that has lost only its standby
@@ -77,14 +76,18 @@ asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& m
     failover.context.failed(Step::promote, steady_clock::now(), successor.key(), updated.error().message());
   }
   if (stays_read_only) {
+    auto storing = store_term(failover, master, std::vector<ServerState>());
+    done = co_await std::move(storing);
     co_return done;
   }
+  const bool is_read_only = master.as_replica.state.read_only;  // a co-master may be taking writes already
   if (const auto missing = master.transactions.subtracted(transactions_of(server));
-      keeps_write_term(failover, master) && !missing.empty() && !failover.policy.accept_any_loss) {
+      is_read_only && needs_proof(failover.context.engine, server) && !missing.empty() &&
+      !failover.policy.accept_any_loss) {
     co_return make_error(Errc::query_failed, format("{} has not applied {}", successor.key(), brief(missing)));
   }
-  // This shows that the account may change read_only. On MySQL, the semi-sync variables need the same privilege.
-  if (is_final(failover, master) && master.as_replica.state.version.is_mariadb() && !successor.shows_all_grants()) {
+  // This shows that the account may change read_only.
+  if (is_read_only && successor.may_lack_grants() && !successor.threads.applier_lingers()) {
     done = co_await successor.role.make_read_only();
   }
   if (!done) {
@@ -100,7 +103,7 @@ asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& m
     master.start = co_await successor.role.log_position();
   }
   // Each further step would have to time out.
-  if (is_writer(failover, master) && is_final(failover, master) && !server.is_connected()) {
+  if (is_writer(failover, master) && is_read_only && !server.is_connected()) {
     co_return make_error(Errc::connection_lost, successor.key().to_string());
   }
   failover.report.successor_coordinates = master.start.empty() ? "" : master.start.to_string();
@@ -112,7 +115,7 @@ asio::awaitable<Result<void>> allow_writes(Failover& failover, NewMaster& master
   auto& successor = *master.replica;
   // After a crash the channel would start again, and apply the old master's unacknowledged transactions on top of newer
   // ones. A failure is reported by the second attempt, in hand_over().
-  if (is_final(failover, master) && !successor.threads.applier_lingers()) {
+  if (master.as_replica.state.read_only && !successor.threads.applier_lingers()) {
     [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);
   }
   auto done = co_await successor.role.make_writable();
@@ -120,9 +123,6 @@ asio::awaitable<Result<void>> allow_writes(Failover& failover, NewMaster& master
   if (!done && (!successor.is_usable() || is_outcome_unknown(done.error()))) {
     co_await await_return(failover, successor);
     done = successor.is_usable() && !successor.candidate().state.read_only ? Result<void>() : done;
-  }
-  if (!done && !failover.context.is_left() && !is_writer(failover, master)) {
-    co_await confirm_read_only(failover, successor);
   }
   co_return done;
 }
@@ -173,8 +173,6 @@ asio::awaitable<PromotionResult> promote(Failover& failover, ChosenReplica chose
   auto replicas = failover.replicas.candidates();
   JournalEntry entry{.step = Step::promote, .instance = master.replica->key(), .message = "opening it for writes"};
   entry.facts.emplace_back("received", master.transactions.to_string());
-  entry.facts.emplace_back(logged_fact,
-                           master.transactions.united(transactions_of(master.replica->server())).to_string());
   const bool recorded = co_await failover.context.begin(std::move(entry));
   if (!recorded) {
     co_return PromotionResult();
@@ -183,11 +181,8 @@ asio::awaitable<PromotionResult> promote(Failover& failover, ChosenReplica chose
   const auto running = failover.context.show_running(Step::promote, master.replica->key(), "making it the master");
   auto done = co_await prepare_promotion(failover, master);
   if (done && failover.options.promotion == Promotion::writable) {
-    if (is_final(failover, master) && is_writer(failover, master)) {
-      master.pending = std::move(beginning);
-      co_return PromotionResult{Next::hand_over, std::move(master)};
-    }
-    done = co_await allow_writes(failover, master);
+    master.pending = std::move(beginning);
+    co_return PromotionResult{Next::hand_over, std::move(master)};
   }
   const bool is_master = co_await conclude_promotion(failover, master, beginning, std::move(done));
   co_return PromotionResult{is_master ? Next::hand_over : Next::choose, std::move(master)};
@@ -205,23 +200,14 @@ asio::awaitable<bool> finish_promotion(Failover& failover, NewMaster& master) {
 }
 
 bool is_writer(const Failover& failover, const NewMaster& master) {
-  const auto term = declared_term_of(failover.context.engine, master.replica->server());
-  return term && term->writer == master.replica->key();
-}
-
-bool is_final(const Failover& failover, const NewMaster& master) {
-  return master.as_replica.state.read_only && declared_term_of(failover.context.engine, master.replica->server());
-}
-
-bool keeps_write_term(const Failover& failover, const NewMaster& master) {
-  return is_final(failover, master) && term_of(failover.context.engine, master.replica->server());
+  return is_writer(failover.context.engine, master.replica->server());
 }
 
 bool is_listed(const Failover& failover, const NewMaster& master, const ReplicaSession& replica) {
   const auto term = term_of(failover.context.engine, master.replica->server());
   // A dry run stores no term.
   const auto& holders = term && term->writer == master.replica->key() ? term->holders : failover.report.holders;
-  return term && std::ranges::count(holders.replicas, replica.key(), &ReplicaProcess::key) > 0;
+  return term && term->needs_proof && std::ranges::count(holders.replicas, replica.key(), &ReplicaProcess::key) > 0;
 }
 
 asio::awaitable<Result<void>> forget_old_master(NewMaster& master) {

@@ -4,24 +4,16 @@
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "operations/failover/failover.hpp"
 
 namespace topology::recovery {
 
-// In the journal entry of a promotion: all transactions of the successor before it took writes.
-inline constexpr std::string_view logged_fact = "logged";
-
 // ---- promotion.cpp -------------------------------------------------------------------------------------------------
 
-// Whether the cluster has a declared durability, and its record names the server as the writer.
+// Whether the write term names the server. No other replica is tried from then on.
 [[nodiscard]] bool is_writer(const Failover& failover, const NewMaster& master);
-// Whether no other replica is tried once the promotion has stored the server as the writer.
-[[nodiscard]] bool is_final(const Failover& failover, const NewMaster& master);
-// Whether such a promotion is also bound by the write term of Durability::wait.
-[[nodiscard]] bool keeps_write_term(const Failover& failover, const NewMaster& master);
 // Whether the write term lists the replica, which must then follow with the semi-sync role.
 [[nodiscard]] bool is_listed(const Failover& failover, const NewMaster& master, const ReplicaSession& replica);
 // Makes the server writable if its promotion is pending. False if this node may no longer act.

@@ -5,9 +5,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <map>
 
+#include "engine/journaled_terms.hpp"
 #include "engine/reopening.hpp"
 #include "engine/run_all.hpp"
-#include "engine/write_terms.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -29,10 +29,9 @@ class MasterOpening {
  public:
   MasterOpening(const asio::any_io_executor& executor, ReadOnlyMaster master, const RecoveryOptions& options,
                 Ports ports)
-      : master_(std::move(master)),
-        context_(executor, ports, options),
-        server_(context_.engine.server(master_.key)),
-        record_holders_(options.record_holders) {
+      : master_(std::move(master)), context_(executor, ports, options), server_(context_.engine.server(master_.key)) {
+    context_.engine.journaled_term = operations::read_term(
+        master_.journal, {.writer = master_.key, .holders = master_.holders, .needs_proof = master_.rules.needs_proof});
     context_.report.uid = master_.uid;
     context_.report.failed = master_.key;
     if (master_.identity) {
@@ -55,7 +54,6 @@ class MasterOpening {
   ReadOnlyMaster master_;
   RecoveryContext context_;
   operations::Server& server_;  // the master
-  RecordHolders record_holders_;
   std::vector<operations::Server*> replicas_;
   bool is_open_ = false;
 };
@@ -104,8 +102,7 @@ asio::awaitable<bool> MasterOpening::look() {
   tasks.push_back(read_master(read));
   for (const auto& replica : master_.replicas) {
     replicas_.push_back(&context_.engine.server(replica));
-    const auto& terms = context_.engine.options.write_terms;
-    if (const auto probed = terms && terms->find(master_.key) ? terms->last_probe(replica) : nullptr) {
+    if (const auto probed = context_.engine.terms().last_probe(replica)) {
       replicas_.back()->expect(identity_of(*probed));  // it may be given the semi-sync role
     }
   }
@@ -150,10 +147,10 @@ asio::awaitable<bool> MasterOpening::open() {
     if (!restored) {
       context_.failed(Step::promote, begun, master_.key, "cannot restore semi-sync: " + restored.error().message());
     }
-    if (!restored && master_.durability == Durability::wait) {
+    if (!restored && master_.rules.needs_proof) {
       co_return false;
     }
-    auto opened = co_await store_reopening(context_.engine, server_, replicas_, master_, record_holders_);
+    auto opened = co_await store_reopening(context_.engine, server_, replicas_, master_);
     if (opened) {
       mysql::Change writable = mysql::SetWriteAccess{mysql::WriteAccess::writable};
       opened = co_await context_.engine.attempt(server_, std::move(writable));

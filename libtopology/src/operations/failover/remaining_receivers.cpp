@@ -27,14 +27,11 @@ bool is_covered_by(const ChosenReplica& chosen, const ReplicaSession& replica, c
 
 }  // namespace
 
-// Only Durability::wait is worth the loss of a relay log on MariaDB.
 std::vector<const ReplicaSession*> find_remaining_receivers(const Failover& failover, const ChosenReplica& chosen) {
   std::vector<const ReplicaSession*> remaining;
   for (const auto& replica : failover.replicas.all()) {
     if (!failover.is_master_fenced && replica->threads.is_left_acknowledging() &&
-        is_covered_by(chosen, *replica, failover) &&
-        (failover.lost.durability == Durability::wait || !replica->channel()->uses_mariadb_gtid() ||
-         is_started(replica->channel()->sql_thread))) {
+        is_covered_by(chosen, *replica, failover)) {
       remaining.push_back(replica.get());
     }
   }

@@ -12,6 +12,7 @@
 #include "operations/accounts.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
+#include "recovery/semi_sync.hpp"
 
 namespace topology::recovery {
 
@@ -187,9 +188,16 @@ std::chrono::sys_seconds ReplicaConnection::server_start() const {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - candidate_.state.uptime;
 }
 
+// A successor is stored before it is made writable, so its privilege for that must be known earlier. On MySQL, the
+// semi-sync variables need the same one.
+bool ReplicaConnection::reads_grants() const {
+  return candidate_.instance->version.is_mariadb() ||
+         !plan_semi_sync(lost_, observed_state(*candidate_.instance), 1).wanted;
+}
+
 std::vector<std::string> ReplicaConnection::first_queries() const {
   const auto& measured = *candidate_.instance;
-  std::vector<std::string> queries(measured.version.is_mariadb() ? 1 : 0, "SHOW GRANTS");
+  std::vector<std::string> queries(reads_grants() ? 1 : 0, "SHOW GRANTS");
   if (measured.version.is_mariadb() && !may_wait_for_replicas(measured)) {
     queries.push_back(mysql::binary_logs_statement().text);
   }
@@ -244,20 +252,19 @@ asio::awaitable<void> ReplicaConnection::open() {
   server_.ask_at_login(first_queries());
   trial_login_.reset();
   const auto begun = steady_clock::now();
-  bool is_mariadb = false;
   {
     const auto turn = co_await log_in();
     if (!turn) {
       take_error(turn.error());
       co_return;
     }
-    is_mariadb = (*turn)->version().is_mariadb();
   }
   candidate_.is_silent = false;
   server_.login_timeout = login_timeout_;
-  if (is_mariadb) {
+  const bool is_mariadb = candidate_.instance->version.is_mariadb();
+  if (reads_grants()) {
     const auto missing = co_await server_.ask(&mysql::ServerControl::missing_grants);
-    shows_all_grants_ = missing && missing->empty();
+    may_lack_grants_ = !missing || !missing->empty();
   }
   // A login that is late has given up on the credentials query, which would hang again.
   if (checks_account_ && !login_error_.code &&
@@ -331,8 +338,8 @@ void ReplicaConnection::remember_state() {
   before_.tls = now == nullptr ? std::nullopt : std::optional(now->tls);
   // A stopped receiver is started again if it has used all its retries (ten on MySQL 8.4), or if an interrupted
   // operation has stopped it.
-  const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) && options_.write_terms &&
-                              was_left_stopped(candidate_.state, lost_, *options_.write_terms);
+  const bool is_interrupted = is_from_lost && is_started(before_.sql_thread) &&
+                              was_left_stopped(candidate_.state, lost_, context_.engine.terms());
   if (before_.io_thread == ThreadState::stopped && (now->last_io_errno != 0 || is_interrupted)) {
     before_.io_thread = ThreadState::other;
   }

@@ -85,8 +85,8 @@ class ReplicaConnection {
   [[nodiscard]] bool accepts_no_connection() const noexcept {
     return is_usable() && login_error_.code && !is_from_server(login_error_);
   }
-  // Whether SHOW GRANTS listed every privilege of a failover when the session began. Only MariaDB is asked.
-  [[nodiscard]] bool shows_all_grants() const noexcept { return shows_all_grants_; }
+  // SHOW GRANTS lacked a privilege of a failover when the session began, and only a change of read_only can tell more.
+  [[nodiscard]] bool may_lack_grants() const noexcept { return may_lack_grants_; }
   [[nodiscard]] bool is_resumed() const noexcept { return is_resumed_; }
   [[nodiscard]] bool is_changed() const noexcept { return touched_.any(); }
   // Its applier runs, and is not delayed on purpose.
@@ -137,6 +137,7 @@ class ReplicaConnection {
   void forget_partial_transaction() noexcept { partial_end_.reset(); }
 
  private:
+  [[nodiscard]] bool reads_grants() const;
   [[nodiscard]] std::vector<std::string> first_queries() const;
   [[nodiscard]] boost::asio::awaitable<Result<operations::Server::Turn>> log_in();
   void remember_state();
@@ -157,7 +158,7 @@ class ReplicaConnection {
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
   Error login_error_;  // the error of the latest login, while the detector's connection is used instead
   Unread unread_ = Unread::gone;
-  bool shows_all_grants_ = false;
+  bool may_lack_grants_ = false;
   bool is_resumed_ = false;
   bool was_read_only_ = false;
   bool is_being_promoted_ = false;

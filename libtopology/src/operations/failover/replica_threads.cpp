@@ -142,9 +142,8 @@ ReplicaThreads::Done ReplicaThreads::thaw() {
 }
 
 void ReplicaThreads::thaw_later() {
-  if (replica_.is_resumed() && replica_.will_receive() && is_started(server_.prior.sql_thread) &&
-      replica_.options().write_terms) {
-    replica_.options().write_terms->begin_interruption({replica_.key(), replica_.candidate().instance->started});
+  if (replica_.is_resumed() && replica_.will_receive() && is_started(server_.prior.sql_thread)) {
+    replica_.context().engine.terms().begin_interruption({replica_.key(), replica_.candidate().instance->started});
   }
 }
 

@@ -1,20 +1,16 @@
 // Continues a promotion that an earlier leader has journaled.
 //
 // The server that the journal names last may be writable and may have acknowledged commits, so it is not simply ranked
-// like any other replica. If it is the recorded writer, it remains the successor whatever has become of it. If not,
-// another replica is chosen only when the server is gone, or when the proof of durability must be made again. The old
-// master continues only if it is back, and the server has taken no writes.
+// like any other replica. If it is the recorded writer, it remains the successor whatever has become of it. If not, it
+// has taken no writes, and the choice is made again.
 #include <algorithm>
 #include <memory>
-#include <optional>
 #include <utility>
 
-#include "core/gtid_list.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/failover/promotion.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
-#include "recovery/transactions.hpp"
 #include "topology/instance.hpp"
 
 namespace topology::recovery {
@@ -36,62 +32,6 @@ PromotionResult::Next replace_unreachable_successor(Failover& failover, const Re
   failover.lost.former_master_uuids.push_back(successor.candidate().instance->server_uuid);
   failover.report.may_be_writable.push_back(gone);
   return PromotionResult::Next::choose;
-}
-
-// All that the server had before it could take writes. Journals of earlier releases do not have this.
-std::optional<TransactionSet> journaled_transactions(const Failover& failover, const ReplicaSession& successor) {
-  std::optional<TransactionSet> logged;
-  for (const auto& entry : failover.failure.journal) {
-    for (const auto& [name, value] : entry.facts) {
-      if (entry.step == Step::promote && name == logged_fact && entry.instance == successor.key()) {
-        const auto parsed = TransactionSet::parse(successor.candidate().instance->version.flavour, value);
-        logged = parsed ? std::optional(*parsed) : std::nullopt;
-      }
-    }
-  }
-  return logged;
-}
-
-// Without a declared durability, only the servers show that a successor was writable before it was lost or restarted.
-// It loses its channel and gets its replicas only after that point.
-bool was_writable(const Failover& failover, ReplicaSession& successor) {
-  const auto& server = successor.server();
-  const auto before = journaled_transactions(failover, successor);
-  if (declared_term_of(failover.context.engine, server)) {
-    return false;
-  }
-  if (successor.is_usable()) {
-    // Its channel may have fetched further transactions of the old master since the restart.
-    const bool has_written =
-        before && !originating_on(server.state, transactions_of(server).subtracted(*before)).empty();
-    return server.has_restarted() && (successor.channel() == nullptr || has_written);
-  }
-  return before && std::ranges::any_of(failover.replicas.all(), [&](const auto& replica) {
-           return replica->is_usable() && replica->names_source(successor.key()) &&
-                  !before->contains(replica->candidate().state.received);
-         });
-}
-
-// The restart may have started its channel again, which would look like an operator's return to the old master. A
-// MariaDB server that has applied more of that master cannot replace it: its own writes precede these transactions in
-// its binary log, so it would never send them to the old master.
-boost::asio::awaitable<bool> detach_restarted_successor(Failover& failover, NewMaster& master) {
-  auto& successor = *master.replica;
-  if (successor.channel() == nullptr) {
-    co_return true;
-  }
-  const auto stopped = co_await successor.threads.stop();
-  const auto& state = successor.server().state;
-  const auto before = mariadb_position(journaled_transactions(failover, successor).value_or(TransactionSet()));
-  const auto is_applied_since = [&](const MariadbGtid& gtid) {
-    return gtid.server_id != state.server_id &&
-           gtid.sequence > before.domain(gtid.domain).value_or(MariadbGtid()).sequence;
-  };
-  if (!stopped || std::ranges::any_of(gtids_of(state.binlog_state), is_applied_since)) {
-    co_return false;
-  }
-  [[maybe_unused]] const auto forgotten = co_await forget_old_master(master);  // hand_over() reports a failure
-  co_return true;
 }
 
 }  // namespace
@@ -135,15 +75,8 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   auto& successor = *master.replica;
   co_await await_return(failover, successor);
   master.as_replica = successor.candidate();
-  const bool has_taken_writes = was_writable(failover, successor);
-  if (has_taken_writes && !successor.is_usable()) {
-    co_await failover.liveness.check();
-  }
-  // While the old master is dead, a replica with these writes can take the place of the lost server.
-  if (!successor.is_usable() && (is_writer(failover, master) || !failover.liveness.is_dead())) {
-    master.transactions = has_taken_writes
-                              ? *journaled_transactions(failover, successor)
-                              : declared_term_of(failover.context.engine, successor.server())->holders.baseline;
+  if (!successor.is_usable() && is_writer(failover, master)) {
+    master.transactions = term_of(failover.context.engine, successor.server())->holders.baseline;
     master.as_replica.state = observed_state(*master.as_replica.instance);
     master.as_replica = caught_up(master.as_replica, master.transactions);
     keep_failed_successor(failover, master, begun, successor.candidate().trouble);
@@ -168,19 +101,9 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
   }
   if (!is_writer(failover, master)) {
     co_await failover.liveness.check();
-  }
-  if (!failover.liveness.is_dead() && has_taken_writes) {
-    const bool is_detached = co_await detach_restarted_successor(failover, master);
-    if (is_detached) {
-      keep_failed_successor(failover, master, begun, "it has restarted");
-      co_return PromotionResult{Next::hand_over, std::move(master)};
+    if (!failover.liveness.is_dead()) {
+      co_return PromotionResult();
     }
-  }
-  if (!failover.liveness.is_dead()) {
-    co_return PromotionResult();
-  }
-  // Without a stored term the server has not taken writes, and the proof must be made again.
-  if (!is_writer(failover, master) && failover.lost.durability == Durability::wait) {
     co_await failover.replicas.freeze(failover.policy);
     co_return PromotionResult{Next::choose, std::move(master)};
   }

@@ -43,7 +43,7 @@ boost::asio::awaitable<void> SuccessorSearch::begin() {
   // A replica that has restarted has lost its relay log, so the others may lack what only it had acknowledged.
   auto& pings = failover_.lost.pings.answered;
   for (const auto& replica : replicas) {
-    if (failover_.lost.durability != Durability::wait && !pings.empty() && replica->is_usable() &&
+    if (!failover_.lost.rules.needs_proof && !pings.empty() && replica->is_usable() &&
         replica->server_start() + std::chrono::seconds(1) > pings.back().at) {
       pings.back().semi_sync.master_status = false;
     }

@@ -42,7 +42,7 @@ std::uint32_t count_semi_sync_replicas(const Failover& failover, const NewMaster
   const auto own = master.replica->candidate().semi_sync_replicas;
   const bool is_serving = !before.read_only && before.semi_sync.master_status;
   const auto count = moved + (is_serving ? own : std::min(own, before.semi_sync.master_clients));
-  if (count > 0 || !keeps_write_term(failover, master)) {
+  if (count > 0 || !master.as_replica.state.read_only) {
     return count;
   }
   // Commits wait until a repair has enabled the role of these replicas.
@@ -51,7 +51,7 @@ std::uint32_t count_semi_sync_replicas(const Failover& failover, const NewMaster
     return replica == nullptr || replica->role.is_following() || !replica->is_usable();
   };
   return static_cast<std::uint32_t>(
-      std::ranges::count_if(failover.options.write_terms->possible_ackers(master.replica->key()), may_follow));
+      std::ranges::count_if(failover.context.engine.terms().possible_ackers(master.replica->key()), may_follow));
 }
 
 }  // namespace

@@ -17,14 +17,15 @@ namespace topology::recovery {
 
 namespace {
 
-// The replica answers the detector, whose connection is older, and has not been waited for yet. Under a write term,
-// the same goes for a replica that has started during the recovery: without it, the successor might lack semi-sync.
+// The replica answers the detector, whose connection is older, and has not been waited for yet. Where a proof is
+// needed, the same goes for a replica that has started during the recovery: without it, the successor might lack
+// semi-sync.
 bool is_slow_to_log_in(const Failover& failover, const ReplicaSession& replica) {
   if (replica.is_usable() || replica.was_waited_for) {
     return false;
   }
-  const auto& terms = failover.options.write_terms;
-  const auto probed = terms && terms->find(failover.lost.key) ? terms->last_probe(replica.key()) : nullptr;
+  const auto probed =
+      failover.failure.lost.rules.needs_proof ? failover.context.engine.terms().last_probe(replica.key()) : nullptr;
   return (probed && !is_same_start(probed->started, replica.candidate().instance->started)) ||
          (replica.is_unread(ReplicaSession::Unread::silent) && failover.context.is_answering(replica.key()));
 }

@@ -25,7 +25,7 @@ Done use_configured_account(Operation& operation, const Server& server, const Se
     co_return tried;
   }
   if (tried.error().code == Errc::access_denied && is_from_server(tried.error()) &&
-      operation.options.recall(master.key()).durability != Durability::undeclared) {
+      operation.options.recall(master.key()).rules.manages_semi_sync) {
     operation.report.warnings.push_back(
         format("{} gets the account {}, which cannot be verified from this node", server.key(), login.account.user));
     co_return Result<void>();

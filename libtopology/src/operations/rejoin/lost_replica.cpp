@@ -29,10 +29,9 @@ ServerState with_relay_logs_applied(ServerState replica) {
 // An interrupted repair may leave a MariaDB replica at file and position, with a gtid_slave_pos that is up to date.
 // That of a restored copy need not be, so the replica's own binary log must confirm it.
 bool was_left_at_position(const operations::Operation& operation, const ServerState& replica) {
-  const auto& terms = operation.options.write_terms;
   const auto& channel = replica.channels.front();
   const TransactionSet logged(replica.binlog_state.united({}));
-  return replica.version.is_mariadb() && terms && terms->is_interrupted(replica.key) &&
+  return replica.version.is_mariadb() && operation.terms().is_interrupted(replica.key) &&
          !is_started(channel.io_thread) && channel.read_coordinates == channel.exec_coordinates && !logged.empty() &&
          logged.contains(replica.executed) && replica.executed.contains(logged);
 }
@@ -77,9 +76,8 @@ boost::asio::awaitable<Result<ReplicationChannel>> read_movable_channel(operatio
     read = co_await master.read();
   }
   // A writer that has restarted may need this very replica in order to be made writable.
-  const auto term = term_of(operation, master);
   const bool is_master =
-      ((term && term->writer == master.key()) || is_standby(operation, master)) && master.state.channels.empty();
+      (is_writer(operation, master) || is_standby(operation, master)) && master.state.channels.empty();
   if (read && master.state.read_only && !is_master) {
     co_return operations::refusal("{} has no master to follow: {} is read-only", replica.key(), master.key());
   }

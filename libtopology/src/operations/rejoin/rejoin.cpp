@@ -212,13 +212,14 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
   // A restart or a failover may have turned the master's semi-sync off. It returns only with a replica.
   const auto known = operation.options.recall(master.key());
   const auto term = term_of(operation, master);
-  const bool acknowledges = term ? term->holders.replicas.size() <= std::max(1U, term->holders.wait_count) ||
-                                       server.state.semi_sync.replica_enabled
-                                 : ((known.durability != Durability::undeclared || is_standby(operation, master)) &&
-                                    server.state.semi_sync.replica_enabled) ||
-                                       (sibling != nullptr ? sibling->state.semi_sync.replica_enabled
-                                                           : master.state.semi_sync.master_enabled ||
-                                                                 (master.state.read_only && known.semi_sync));
+  const bool acknowledges = term && term->needs_proof
+                                ? term->holders.replicas.size() <= std::max(1U, term->holders.wait_count) ||
+                                      server.state.semi_sync.replica_enabled
+                                : ((known.rules.manages_semi_sync || is_standby(operation, master)) &&
+                                   server.state.semi_sync.replica_enabled) ||
+                                      (sibling != nullptr ? sibling->state.semi_sync.replica_enabled
+                                                          : master.state.semi_sync.master_enabled ||
+                                                                (master.state.read_only && known.semi_sync));
   co_return Attachment{std::move(change), acknowledges};
 }
 

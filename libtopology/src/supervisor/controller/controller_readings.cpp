@@ -34,16 +34,16 @@ ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view,
   const auto& head = head_of(cluster, *view.topology);
   const auto& master = head.key();
   const auto stalled = stalled_.find(master);
-  const bool has_term = view.record_of(cluster.id).has_term();
+  const bool needs_proof = view.record_of(cluster.id).needs_proof();
   std::vector<InstanceKey> silent;
   for (const auto index : head.replicas) {
     if (const auto& replica = view.topology->node(index).key();
-        (has_term || stalled != stalled_.end()) && context_.is_silent(replica)) {
+        (needs_proof || stalled != stalled_.end()) && context_.is_silent(replica)) {
       silent.push_back(replica);
     }
   }
   return assess(cluster, view, context_.policy,
-                {.ping = has_term ? context_.monitor.detector().last_seen(master) : std::nullopt,
+                {.ping = needs_proof ? context_.monitor.detector().last_seen(master) : std::nullopt,
                  .are_events_read = inspection_->events_of(master) != nullptr,
                  .may_be_deposed = context_.fence_list->role_of(master) >= MasterRole::old,
                  .is_in_flux = context_.activities.must_wait(Work::repair, cluster.id),

@@ -24,7 +24,7 @@ void probe_missing_semi_sync_replicas(const ClusterRecord& record, const FleetVi
       discovery.discover_later(server);
     }
   };
-  if (record.has_term() && record.holders.wait_count == 0) {
+  if (record.needs_proof() && record.holders.wait_count == 0) {
     std::ranges::for_each(record.members, probe);
   } else {
     std::ranges::for_each(record.holders.replicas, probe, &ReplicaProcess::key);
@@ -42,7 +42,7 @@ void probe_last_replicas(const Node& master, const FleetView& view, Discovery& d
 }
 
 bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
-  const auto* const writer = record.has_term() ? view.find(record.last_writer()) : nullptr;
+  const auto* const writer = view.find(record.last_writer());
   return writer != nullptr && writer->observation->check.last_check_valid && writer->instance()->read_only;
 }
 
@@ -66,7 +66,7 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
     co_await update_master(cluster, *master, view);
     fence_abandoned_masters(cluster, *master, view);
   }
-  if (const auto& record = view.record_of(cluster.id); record.has_term() && record.last_writer() == master->key()) {
+  if (const auto& record = view.record_of(cluster.id); record.needs_proof() && record.last_writer() == master->key()) {
     reviews_->consider(cluster.id, *view.topology, *master);
   }
 }
@@ -105,8 +105,8 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
   const bool was_restored = record.holders.is_restored;
   bool is_adopted = false;
   const auto is_promoting_it = [&](const auto& each) {
-    return each.second.successor == master.key() && (context_.activities.must_wait(Work::record_update, each.first) ||
-                                                     (each.second.has_term() && !record.has_term()));
+    return each.second.successor == master.key() &&
+           (context_.activities.must_wait(Work::record_update, each.first) || !record.names_writer());
   };
   // With a term of its own, an old master that was never fenced would get semi-sync replicas, and commit again.
   const auto has_replaced_it = [&](const auto& each) {
@@ -127,7 +127,7 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
     }
     const bool is_promoted =
         !found->empty() && (record.successor == master.key() || found->front().ended_at > record.since ||
-                            (found->front().key == record.master && record.durability != Durability::undeclared));
+                            found->front().key == record.master);
     const auto uid = is_promoted ? found->front().uid : std::string();
     const auto read_steps = [uid](StoreView& view) { return view.steps(uid); };
     const auto steps = co_await context_.store.ask(read_steps);
@@ -142,7 +142,7 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    is_adopted = !is_promoted && !(record.has_term() && record.successor == master.key());
+    is_adopted = !is_promoted && record.successor != master.key();
     record = is_adopted ? ClusterRecord{.members = record.members,
                                         .notes = record.notes,
                                         .term_number = record.term_number + 1,
@@ -172,6 +172,9 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
 }
 
 void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view) {
+  if (!context_.policy.analysis.recovers_master(cluster)) {
+    return;
+  }
   for (const auto& old : abandoned_masters(cluster, master, view)) {
     if (context_.fence_list->role_of(old.key) == MasterRole::none && context_.activities.is_idle(cluster.id)) {
       context_.log.warning({.instance = old.key.to_string()},
@@ -186,12 +189,12 @@ void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& 
 void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
   const auto& record = view.record_of(cluster);
   const auto& topology = *view.topology;
-  const auto index = record.names_writer() || record.is_standby() ? topology.find(record.last_writer()) : std::nullopt;
+  const auto index = topology.find(record.last_writer());
   const auto* const writer = index ? &topology.node(*index) : nullptr;
   if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
     context_.discovery.discover_later(writer->key());  // the detector does not tell of its return
   }
-  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).has_term() ||
+  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).names_writer() ||
       (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
     return;
   }

@@ -18,17 +18,16 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& conte
   const auto index = view.topology->find(server);
   const auto* const recorded = context.keeper->record_of(server);
   const bool is_recorded = recorded != nullptr && recorded->second.last_writer() == server;
-  const bool has_term = recorded != nullptr && recorded->second.has_term();
   // A write term names its writer, even if an interrupted switchover has given that server a source.
   recovery::ReadOnlyMaster known;
-  if (index && (!view.topology->node(*index).master || (is_recorded && has_term))) {
+  if (index && (!view.topology->node(*index).master || is_recorded)) {
     Finding finding;
     finding.key = server;
     finding.cluster.id = is_recorded ? recorded->first : view.topology->cluster_of(view.topology->node(*index)).id;
     const auto& detector = context.monitor.detector();
     known = read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
   }
-  if (has_term) {  // any member that replaces the writer inherits its role
+  if (recorded != nullptr && recorded->second.needs_proof()) {  // any member that replaces the writer inherits its role
     known.semi_sync = last_source_role(recorded->second);
   }
   return known;
@@ -43,9 +42,7 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
   const auto& [cluster, record] = *recorded;
   Finding finding;
   finding.cluster.id = cluster;
-  // A record without settings names a successor only once that has been seen to take writes.
-  finding.key = record.has_settings() ? record.last_writer()
-                                      : context.fence_list->successor_of(record.master).value_or(record.master);
+  finding.key = record.last_writer();
   const auto& detector = context.monitor.detector();
   // No probe shows where a listed replica is now, so the operation reads all of them.
   auto failure = master_failure(
@@ -124,7 +121,7 @@ Departure describe_departure(const InstanceKey& server, const Context& context) 
   const auto& master = recorded->second.last_writer();
   const auto& node = view.topology->node(*view.topology->find(server));
   if (auto unseen = describe_unseen_successor(recorded->second, node, context, *view.topology);
-      !unseen.problem.empty() || recorded->second.durability != Durability::wait) {
+      !unseen.problem.empty()) {
     return unseen;
   }
   if (master == server && recorded->second.holders.is_restored) {

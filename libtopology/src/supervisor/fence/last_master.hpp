@@ -18,7 +18,7 @@ struct Departure {
   Action action{};
 };
 
-// A read-only replica that has lost its source looks like a master. Under Durability::wait, no recovery continues from
+// A read-only replica that has lost its source looks like a master. No recovery continues from
 // it, nor from a read-only master that may have been replaced after the backup that the record comes from. In any
 // cluster, none continues from a master that lacks the transactions of a member that may have replaced it.
 [[nodiscard]] Departure describe_departure(const InstanceKey& server, const Context& context);

@@ -292,8 +292,7 @@ asio::awaitable<bool> OldMasterWatch::is_master_again(const ServerState& state) 
   const auto is_unfinished = [this](const ClusterRecord& record) {
     return record.last_writer() != master_.key && (record.successor || record.has_former_source);
   };
-  if (const auto& terms = context_.policy.operations.write_terms;
-      may_watch() && terms && terms->find_declared(master_.successor) &&
+  if (may_watch() && context_.keeper->find(master_.successor) &&
       (state.read_only || is_unfinished(context_.view().record_of(master_.cluster_id)))) {
     co_return false;
   }

@@ -85,7 +85,6 @@ RestartEvidence::Task RestartEvidence::store_data_mark() {
 
 // A restart may reset the settings, so they must be on record before a crash.
 RestartEvidence::Task RestartEvidence::check_flushing(mysql::ServerControl& control) {
-  const auto& terms = *context_.policy.operations.write_terms;
   const auto deadline = steady_clock::now() + 2s;
   const std::string question =
       "SELECT @@GLOBAL.innodb_flush_log_at_trx_commit AS flush_log, @@GLOBAL.sync_binlog AS sync_log";
@@ -95,7 +94,7 @@ RestartEvidence::Task RestartEvidence::check_flushing(mysql::ServerControl& cont
   }
   const auto value = [&](std::string_view name) { return values->row(0).number<std::uint64_t>(name).value_or(0); };
   const bool flushes = recovery::flushes_each_commit(value("flush_log"), value("sync_log"));
-  const auto recorded = terms.unflushed_process(master_);
+  const auto recorded = context_.keeper->unflushed_process(master_);
   if (flushes && !recorded) {
     co_return;
   }
@@ -284,7 +283,7 @@ std::vector<std::size_t> rows_to_end(const mysql::ResultSet& sessions, const Abs
 bool DeadReplicaSessions::update(const Topology& topology, const Node& master, const FleetView& view) {
   const auto& cluster = topology.cluster_of(master);
   const auto& record = view.record_of(cluster.id);
-  auto lost = record.has_term() ? find_absent_replicas(topology, master, record, context_) : AbsentReplicas();
+  auto lost = record.needs_proof() ? find_absent_replicas(topology, master, record, context_) : AbsentReplicas();
   if (!lost.hosts.empty()) {
     if (const auto intent = intent_of(cluster, view, context_.policy);
         !intent.recovers_master || hold_on(Activity::release, master_, intent)) {

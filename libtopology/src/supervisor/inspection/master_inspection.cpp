@@ -86,7 +86,7 @@ void MasterInspection::watch(const Topology& topology) {
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
     const auto* const node = index ? &topology.node(*index) : nullptr;
-    const bool is_durable = view.record_of(cluster.id).durability != Durability::undeclared;
+    const bool is_durable = view.record_of(cluster.id).rules().manages_semi_sync;
     if (node == nullptr || (node->replicas.empty() && !is_durable) || node->matches(context_.policy.analysis.ignore)) {
       continue;
     }
@@ -193,9 +193,8 @@ std::vector<ReadinessPoint> MasterInspection::points(const Cluster& cluster, con
   }
   const auto& root = view.topology->node(cluster.root);
   if (const auto& process = view.note_on(root.key()).unflushed_process;
-      process && view.record_of(cluster.id).durability != Durability::undeclared &&
-      root.observation->check.last_check_valid && root.instance()->read_only &&
-      !is_same_start(*process, root.instance()->started)) {
+      process && view.record_of(cluster.id).rules().manages_semi_sync && root.observation->check.last_check_valid &&
+      root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
     points.push_back(with_action({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
                                   "it did not flush each commit before its restart, and may lack acknowledged commits"},
                                  {"force-master-failover", root.key()}));

@@ -141,7 +141,7 @@ class ClusterDrain {
     const auto& cluster = run_.view.topology->cluster_of(*run_.find(*leaving_.begin()));
     plan_ = retires() && is_remnant(cluster, run_.view)
                 ? DrainPlan()
-                : plan_drain(cluster, leaving_, run_.view, run_.drains.context.policy.durability(cluster));
+                : plan_drain(cluster, leaving_, run_.view, rules_of(run_.drains.context.policy.durability(cluster)));
     co_return retires() && !plan_.candidates.empty() ? refusal("{} has become the master", *plan_.master)
                                                      : Result<void>();
   }

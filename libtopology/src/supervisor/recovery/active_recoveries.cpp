@@ -256,7 +256,7 @@ void ActiveRecoveries::begin(Finding finding) {
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
   // A successor that has failed at once may still head a cluster that has split off, and lacks the write term.
   if (const auto* const recorded = context_.keeper->record_of(finding.key);
-      recorded != nullptr && recorded->second.names_writer() && recorded->second.last_writer() == finding.key) {
+      recorded != nullptr && recorded->second.last_writer() == finding.key) {
     finding.cluster.id = recorded->first;
   }
   if (activities_.must_wait(Work::recovery, finding.cluster.id)) {

@@ -192,11 +192,8 @@ namespace {
 
 void record_successor(ClusterRecord& record, const Finding& finding, const RecoveryOrder& order,
                       const recovery::RecoveryReport& report) {
-  if (!record.has_settings() && !record.is_standby()) {
-    return;
-  }
   record = with_successor(std::move(record), *report.successor);
-  if (record.has_term() && !order.is_takeover()) {  // a takeover may follow before the successor is probed
+  if (record.needs_proof() && !order.is_takeover()) {  // a takeover may follow before the successor is probed
     record.wait_count.actual = record.holders.wait_count;
   }
   const bool keeps_ring = order.is_takeover() && finding.facts.is_co_master;
@@ -221,11 +218,6 @@ std::vector<Command> record_outcome(Context& context, const Finding& finding, co
     if (auto end = end_loss(keeper.notes(), *report.successor, view)) {
       commands.push_back(std::move(*end));
     }
-  }
-  if (const auto& record = view.record_of(cluster);
-      !report.successful() && kind_of(finding) == RecoveredKind::master && record.successor && !record.has_term()) {
-    keeper.records()[cluster].change_weak_term(
-        recovery::term::Confirm{finding.key});  // its candidate is read-only, or fenced
   }
   if (!report.successful() || order.is_takeover()) {
     lost.clear();

@@ -22,7 +22,7 @@ bool follows_shutdown(const Recovery& recovery) {
 
 // Both facts outlast the successor, which may fail before the next check.
 bool has_semi_sync_replica(const Cluster& cluster, const FleetView& view) {
-  if (const auto& record = view.record_of(cluster.id); record.has_term()) {
+  if (const auto& record = view.record_of(cluster.id); record.needs_proof()) {
     return record.holders.wait_count > 0;
   }
   const auto* const master = view.topology->node(cluster.root).instance();
@@ -73,7 +73,7 @@ boost::asio::awaitable<void> RecoveryBlocks::check(std::shared_ptr<RecoveryBlock
     const auto view = context.view();
     const auto clusters = view.topology->clusters();
     const auto cluster = std::ranges::find(clusters, each.cluster_id, &Cluster::id);
-    if (cluster == clusters.end() || policy.durability(*cluster) == Durability::undeclared ||
+    if (cluster == clusters.end() || !rules_of(policy.durability(*cluster)).manages_semi_sync ||
         policy.analysis.settings_of(*cluster).recovery_block || !has_semi_sync_replica(*cluster, view)) {
       continue;
     }

@@ -38,7 +38,7 @@ boost::asio::awaitable<void> Context::await_receiver_restarts(std::vector<Instan
   const auto could_acknowledge = [&](const InstanceKey& replica) {
     const auto term = is_restarting(replica) ? keeper->find(replica) : std::nullopt;
     const auto seen = keeper->last_probe(replica);
-    return term && (term->find(replica) != nullptr || !seen || seen->semi_sync.replica_enabled);
+    return term && term->needs_proof && (term->find(replica) != nullptr || !seen || seen->semi_sync.replica_enabled);
   };
   const auto begun = std::chrono::steady_clock::now();
   const auto limit = [&] {

@@ -6,6 +6,7 @@
 #include "core/server_start.hpp"
 #include "engine/operation.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/members.hpp"
 #include "policy/read_only_masters.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
@@ -198,10 +199,9 @@ const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& ser
   const auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
   const auto rank = [&](const ClusterRecords::value_type& each) {
     const bool is_own = own != records_.end() && &each == &*own;
-    const bool has_term = each.second.has_term();
     // A master that is discovered before its replicas may leave a record under an id that its cluster does not keep.
     const bool is_in_use = std::ranges::count(topology->clusters(), each.first, &Cluster::id) > 0;
-    return std::tuple((is_own || has_term) && context_.activities.has_work(each.first), is_own, has_term, is_in_use);
+    return std::tuple(context_.activities.has_work(each.first), is_own, each.second.has_settings(), is_in_use);
   };
   for (const auto* const each : records_listing(server)) {
     best = best == nullptr || best == each || rank(*each) > rank(*best) ? each : best;
@@ -209,19 +209,22 @@ const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& ser
   return best;
 }
 
-const ClusterRecords::value_type* RecordKeeper::record_with_term(const InstanceKey& member) const {
-  const auto* const found = record_of(member);
-  return found != nullptr && found->second.has_term() ? found : nullptr;
+const ClusterRecords::value_type* RecordKeeper::begin_record(const InstanceKey& master) {
+  const auto view = context_.view();
+  const auto* const node = view.find(master);
+  if (node == nullptr) {
+    return nullptr;
+  }
+  const auto& cluster = view.topology->cluster_of(*node);
+  auto& entry = *records_.try_emplace(cluster.id).first;
+  entry.second.master = master;
+  follow_members(entry.second.members, cluster, *view.topology);
+  return &entry;
 }
 
 std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member) const {
-  const auto* const found = record_with_term(member);
-  return found == nullptr ? std::nullopt : std::optional(found->second.term());
-}
-
-std::optional<recovery::WriteTerm> RecordKeeper::find_declared(const InstanceKey& member) const {
   const auto* const found = record_of(member);
-  return found != nullptr && found->second.names_writer() ? std::optional(found->second.term()) : std::nullopt;
+  return found == nullptr ? std::nullopt : std::optional(found->second.term());
 }
 
 std::optional<recovery::WriteTerm> RecordKeeper::find_restored(const InstanceKey& member) const {
@@ -231,7 +234,7 @@ std::optional<recovery::WriteTerm> RecordKeeper::find_restored(const InstanceKey
   }
   auto term = found->second.term();
   // Without Durability::wait, only a promotion sets the baseline. Earlier masters' transactions are no later writes.
-  if (const auto writer = last_probe(term.writer); !found->second.has_term() && writer && !writer->is_replica()) {
+  if (const auto writer = last_probe(term.writer); !found->second.needs_proof() && writer && !writer->is_replica()) {
     term.holders.baseline = term.holders.baseline.united(recovery::logged_by(recovery::observed_state(*writer)));
   }
   return term;
@@ -270,32 +273,23 @@ void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
   }
 }
 
-// Such a cluster prefers a writer to waiting, also for the store.
-RecordKeeper::Done RecordKeeper::store_writer(ClusterId cluster, recovery::TermEvent event) {
-  if (context_.activities.has_work(cluster) && records_[cluster].change_weak_term(event)) {
-    [[maybe_unused]] const auto saved = co_await save(std::move(cluster));
-  }
-  co_return Result<void>();
-}
-
 RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent event) {
-  const auto* const found = record_of(member);
+  auto* const open = std::get_if<recovery::term::Open>(&event);
+  const auto* found = record_of(member);
+  if (found == nullptr && open != nullptr) {
+    found = begin_record(open->revoked.is_valid() ? open->revoked : member);
+  }
   if (found == nullptr) {
-    co_return Result<void>();
+    co_return open == nullptr ? Result<void>() : make_error(Errc::busy, format("{} has been forgotten", member));
   }
   const auto cluster = found->first;
   auto& record = records_[cluster];
-  if (!record.has_term()) {
-    const auto stored = co_await store_writer(cluster, std::move(event));
-    co_return stored;
-  }
   const auto* const admit = std::get_if<recovery::term::Admit>(&event);
   if (admit != nullptr) {
     if (auto allowed = check_not_replaced(record, context_.view()); !allowed) {
       co_return allowed;
     }
   }
-  auto* const open = std::get_if<recovery::term::Open>(&event);
   const bool is_reopening = open != nullptr && open->writer == record.last_writer();
   if (open != nullptr) {
     open->instance = last_probe(open->writer);
@@ -349,7 +343,7 @@ void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topolog
     }
     const auto index = topology->find(server->key);
     const auto found = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
-    if (found == records_.end() || !found->second.has_term()) {
+    if (found == records_.end() || !found->second.needs_proof()) {
       continue;
     }
     record_move(*server);
@@ -379,7 +373,7 @@ void RecordKeeper::record_servers(const std::shared_ptr<const Topology>& topolog
 
 void RecordKeeper::begin_interruption(const ReplicaProcess& replica) {
   if (const auto* const found = record_of(replica.key); found != nullptr &&
-                                                        (found->second.has_term() || found->second.is_standby()) &&
+
                                                         found->second.last_writer() != replica.key) {
     records_[found->first].end_interruption(replica.key);
     records_[found->first].interrupted.push_back(replica);
@@ -396,7 +390,7 @@ void RecordKeeper::end_interruption(const InstanceKey& replica) {
 }
 
 bool RecordKeeper::is_interrupted(const InstanceKey& replica) const {
-  const auto* const found = record_with_term(replica);
+  const auto* const found = record_of(replica);
   return found != nullptr && std::ranges::count(found->second.interrupted, replica, &ReplicaProcess::key) > 0;
 }
 
@@ -437,13 +431,14 @@ bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Cl
 
 bool RecordKeeper::is_deposed(const InstanceKey& server) const {
   const auto& deposed = note_on(notes_, server).deposed;
-  return deposed && !deposed->is_settled && record_with_term(deposed->successor) != nullptr;
+  return deposed && !deposed->is_settled;
 }
 
 bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
-  const auto* const found = record_with_term(replica);
+  const auto* const found = record_of(replica);
   const auto server = last_probe(replica);
-  return found != nullptr && server != nullptr && !found->second.excludes(replica) && !note_on(notes_, replica).drain &&
+  return found != nullptr && found->second.needs_proof() && server != nullptr && !found->second.excludes(replica) &&
+         !note_on(notes_, replica).drain &&
          (server->semi_sync.priority > 0 || context_.policy.probe->of(replica).queries.semi_sync_priority.empty());
 }
 

@@ -49,7 +49,6 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   std::function<Durability(const Cluster&)> declared_durability;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
-  [[nodiscard]] std::optional<recovery::WriteTerm> find_declared(const InstanceKey& member) const override;
   [[nodiscard]] std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
   void begin_interruption(const ReplicaProcess& replica) override;
@@ -62,14 +61,13 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<OutsideSource> outside_source(const InstanceKey& member) const override;
+  [[nodiscard]] bool keeps_declarations() const override { return true; }
   [[nodiscard]] Done declare(InstanceKey master, std::optional<OutsideSource> source) override;
 
  private:
   [[nodiscard]] std::vector<const ClusterRecords::value_type*> records_listing(const InstanceKey& server) const;
-  // Null unless the record_of() the server has Durability::wait.
-  [[nodiscard]] const ClusterRecords::value_type* record_with_term(const InstanceKey& member) const;
-
-  [[nodiscard]] Done store_writer(ClusterId cluster, recovery::TermEvent event);
+  // Starts the record of a cluster that has never been seen with a master. Null if the server is unknown.
+  [[nodiscard]] const ClusterRecords::value_type* begin_record(const InstanceKey& master);
   void record_move(const ServerState& replica) const;
   void add_own_replicas(recovery::term::Open& open) const;
   void file_notes();

@@ -105,7 +105,7 @@ TEST_CASE_METHOD(BusyCluster, "With the loss accepted under wait, a replica whos
   REQUIRE(support::wait_until([&] { return has_failed(1) && has_failed(2); }, 20s));
   auto failure = kill_master();
   CHECK_FALSE(recover_with(recovery, failure, options, {}).successful());
-  failure.lost.durability = topology::Durability::wait;
+  failure.lost.rules = rules_of(topology::Durability::wait);
   failure.policy.accept_any_loss = true;
   const auto report = recover_with(recovery, failure, options, {});
   INFO(timeline(report));

@@ -227,7 +227,7 @@ TEST_CASE("Under Durability wait, a replica with a stopped applier acknowledges 
   REQUIRE(support::wait_until([&] { return written_by(servers[1]) == written_by(servers.master()); }, patience));
   Recovery recovery;
   auto failure = recovery.failure(servers);
-  failure.lost.durability = topology::Durability::wait;
+  failure.lost.rules = rules_of(topology::Durability::wait);
   failure.lost.holders.wait_count = 1;
   for (const auto& replica : failure.replicas) {
     failure.lost.holders.replicas.push_back({replica.instance->key, replica.instance->started});

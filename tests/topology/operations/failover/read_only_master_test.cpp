@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/journaled_terms.hpp"
 #include "recovery_fixture.hpp"
 #include "wait_until.hpp"
 
@@ -74,21 +75,16 @@ TEST_CASE("A MySQL master that was shut down keeps its log as the baseline, also
   REQUIRE(servers.wait_caught_up(servers.master(), 20s));
   servers.master().restart();
   auto master = master_of(servers);
-  master.durability = topology::Durability::wait;
+  master.rules = rules_of(topology::Durability::wait);
   master.holders.wait_count = 1;
-  std::optional<topology::CommitHolders> recorded;
-  auto options = recovery_options();
-  options.record_holders = [&](topology::InstanceKey,
-                               topology::CommitHolders holders) -> boost::asio::awaitable<topology::Result<void>> {
-    recorded = std::move(holders);
-    co_return topology::Result<void>();
-  };
+  const auto options = recovery_options();
   Recovery recovery;
   const auto report = recovery.loop.run(topology::recovery::open_master(
       std::move(master), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
   INFO(timeline(report));
-  REQUIRE(recorded);
-  CHECK(recorded->baseline.empty() == !is_mysql);  // a shutdown of MariaDB releases no commit
+  const auto term = topology::operations::read_term(recovery.journal.entries, {});
+  REQUIRE(term.number == 1);
+  CHECK(term.holders.baseline.empty() == !is_mysql);  // a shutdown of MariaDB releases no commit
 }
 
 TEST_CASE("A master that lacks the history of its replicas is not opened") {
