@@ -190,6 +190,32 @@ TEST_CASE("the Go program's SQLite file is imported once, and is not changed", "
   CHECK(server.answer({"-c", "clusters-alias"}) == master + ",shop\n");
 }
 
+TEST_CASE("a master that the Go program has replaced is fenced when it returns", "[client]") {
+  sandbox::Topology topology(master_and_replica());
+  sandbox::Topology replaced(master_and_replica());
+  auto& old_master = replaced.master();
+  replaced.at("node2").kill();
+  e2e::RunningServer server({{"MySQLTopologyUser", e2e::quoted(sandbox::recovery_account().name)},
+                             {"MySQLTopologyPassword", e2e::quoted(sandbox::recovery_account().password)}});
+  write_go_file(server.state_file(), topology.master(), topology.at("node2"));
+  const auto key = [](const sandbox::Server& each) { return "'" + each.host() + "', " + std::to_string(each.port()); };
+  for (const auto& statement :
+       {"INSERT INTO database_instance VALUES (" + key(old_master) + ", '', 0, 'old', 0, datetime('now', '-2 hours'))",
+        "INSERT INTO database_instance_downtime VALUES (" + key(old_master) +
+            ", 1, datetime('now'), datetime('now', '+1 day'), 'orchestrator', 'lost-in-recovery')",
+        "CREATE TABLE topology_recovery (hostname, port, successor_hostname, successor_port, is_successful, analysis, "
+        "end_recovery); INSERT INTO topology_recovery VALUES (" +
+            key(old_master) + ", " + key(topology.master()) + ", 1, 'DeadMaster', datetime('now', '-1 hour'))"}) {
+    change_go_file(server.state_file(), statement);
+  }
+  const auto is_read_only = [](sandbox::Server& each) { return each.query("SELECT @@read_only").rows[0][0] == "1"; };
+  REQUIRE(!is_read_only(old_master));
+  server.start();
+  CHECK(support::wait_until([&] { return is_read_only(old_master); }, 20s));
+  INFO(server.log());
+  CHECK(!is_read_only(topology.master()));
+}
+
 TEST_CASE("orchestrator -c works on the state while no server runs", "[client]") {
   sandbox::Topology topology(master_and_replica());
   const std::string master = topology.master().endpoint();

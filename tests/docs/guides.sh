@@ -85,7 +85,12 @@ prepare_fourth_node() {
 
 do_routine_work() {
   local page=how-to/routine.md
-  observe $page 'Check the clusters'
+  # Until its restart, status asks for the master's option lines.
+  client drain db1:3306
+  crash db1
+  start_server db1
+  client undrain db1:3306
+  make_db1_the_master
   follow $page 'Restart or patch a server'
   crash db3
   start_server db3

@@ -76,7 +76,7 @@ std::vector<std::string> grants_in(const std::string& text) {
 
 }  // namespace
 
-TEST_CASE("A cluster whose servers are well kept is ready, and nothing else is said") {
+TEST_CASE("A cluster whose servers are well kept is ready, and lacks only what setup adds") {
   const auto flavour = GENERATE(Flavour::mariadb, Flavour::mysql);
   World world(well_kept(flavour));
   const auto master = world.topology.master().endpoint();
@@ -84,8 +84,10 @@ TEST_CASE("A cluster whose servers are well kept is ready, and nothing else is s
   INFO(ready.output << ready.errors);
   CHECK(ready.exit_status == 0);
   CHECK(contains(ready.output, "shop (" + master + "): ready, "));
-  CHECK(contains(ready.output, "\n  health: ok; takes writes: yes; can fail over: yes; can switch over: yes; "));
-  CHECK(e2e::occurrences(ready.output, "\n") == 2 + e2e::occurrences(ready.output, "\n  note: "));
+  CHECK(contains(ready.output, "\n  health: notice; takes writes: yes; can fail over: yes; can switch over: yes; "));
+  CHECK(contains(ready.output, "\n  weakens: " + master + ": no Durability is declared"));
+  CHECK(contains(ready.output, "\n  unknown: " + master + ": it does not tell whether its option file has read_only"));
+  CHECK(e2e::occurrences(ready.output, "\n") == 4 + e2e::occurrences(ready.output, "\n  note: "));
   CHECK(world.readiness({"-alias", "shop"}).output == ready.output);
   CHECK(world.readiness({"-i", master}).output == ready.output);
   const auto examined = world.doctor();
@@ -173,7 +175,7 @@ TEST_CASE("What weakens a failover is said of a cluster that is ready, and the s
   CHECK(weak.exit_status == 0);
   CHECK(contains(weak.output, "): ready, "));
   CHECK(contains(weak.output,
-                 "weakens: " + world.topology.master().endpoint() + ": read_only is not in its option file"));
+                 "weakens: " + world.topology.master().endpoint() + ": read_only was not in its option file"));
   const auto examined = world.doctor();
   INFO(examined.output);
   CHECK(examined.exit_status == 0);

@@ -139,13 +139,13 @@ TEST_CASE("an old master with transactions of its own stays read-only, and they 
   server.start();
   REQUIRE(server.discover(cluster.old_master, 3));
   cluster.lose_master();
-  // While nobody may interfere it comes back and takes a write.
-  static_cast<void>(server.answer({"-c", "disable-global-recoveries"}));
-  REQUIRE(support::wait_until([&] { return contains(server.log(), "are not made read-only"); }, 20s));
+  // While no node runs, it comes back and takes a write.
+  REQUIRE(support::wait_until([&] { return contains(server.log(), "has taken the place of"); }, 20s));
+  REQUIRE(server.stop() == 0);
   cluster.old_master.start();
   REQUIRE(write(cluster.old_master));
   const auto extra = cluster.old_master.query("SELECT @@GLOBAL.gtid_binlog_pos").scalar();
-  static_cast<void>(server.answer({"-c", "enable-global-recoveries"}));
+  server.start();
   INFO(server.log());
   CHECK(support::wait_until([&] { return read_only(cluster.old_master) == "1"; }, 20s));
 

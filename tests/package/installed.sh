@@ -89,7 +89,8 @@ check_setup() {
   install -m 0640 -g orchestrator "$work/orchestrator.conf.json" /etc/
   stop_service
   start_service
-  expect "setup protects the cluster" wait_for 60 says "orchestrator-client status | grep -c '^shop  *ok .* yes '" 1
+  expect "setup protects the cluster" wait_for 60 says "orchestrator-client status | grep -c '^shop  *notice .* yes '" 1
+  expect "  and status asks for the option lines" says "orchestrator-client status | grep -c 'add read_only=ON'" 1
   stop_service
   cp -p "$work/packaged" "$configuration"
   find "$state" -mindepth 1 -delete

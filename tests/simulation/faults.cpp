@@ -204,8 +204,7 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
 
 void Faults::run_command(const std::string& verb, const Hosts& hosts) {
   auto* const voter = group_.leading_voter();
-  // Beside a writable master, set-writeable is meant to make a second writer.
-  if (voter == nullptr || (verb == "set-writeable" && world_.servers[judge_.writer()].is_writable())) return;
+  if (voter == nullptr) return;
   voter->process.post([voter, leader = voter->leader, verb, hosts] {
     voter->process.spawn(verb == "remedies" ? Leader::follow_remedies(leader) : Leader::command(leader, verb, hosts));
   });

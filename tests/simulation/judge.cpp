@@ -216,6 +216,7 @@ void Judge::made_writable(Host server) {
   if (is_standby()) return report_("writable-standby", name_of(server) + " is made writable");
   // A frozen successor may execute the statement after it has been replaced. check_record() judges any commit of it.
   if (names_a_writer() && record_->last_writer() != key_of(server)) return;
+  if (may_lose() && server != writer_) give_up_unreachable_commits(server);
   writer_ = server;
   const bool is_promotion = world_.servers[server].process->started < chosen_at_;
   openings_.emplace_back(server, world_.now);

@@ -44,10 +44,11 @@ void Judge::note_end_of_nodes() {
     exceptions_.push_back(last_release_->second);
 }
 
+// Without a declared durability, the leader does not read that setting.
 void Judge::note_relaxed_flush(Host server) {
   exceptions_.push_back({.name = "unseen-relaxed-flush",
                          .writer = server,
-                         .noticed_at = watched_time_ + 3s,
+                         .noticed_at = is_undeclared() ? Time::max() : watched_time_ + 3s,
                          .process = world_.servers[server].process->started,
                          .is_only_for_writer = true});
 }

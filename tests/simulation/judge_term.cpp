@@ -89,7 +89,8 @@ std::string Judge::limit_for(Host replica, Host writer) const {
   const auto& process = world_.servers[replica].process;
   const auto& listed = listed_by_[writer];
   const bool is_latest = listed.latest.contains(replica);
-  if (process && listed.ever.contains({replica, process->started}) && !is_latest) return "retired-replica-reconnected";
+  if (writer == writer_ && process && listed.ever.contains({replica, process->started}) && !is_latest)
+    return "retired-replica-reconnected";
   const bool has_role_from_file = world_.options.has_role_in_option_file && has_restarted(replica);
   return has_role_from_file && (!is_latest || writer != writer_) ? "role-in-option-file" : "";
 }

@@ -67,6 +67,12 @@ std::string Judge::why_not_replaced() const {
     if (!may_lose() && host != writer_ && !is_intact && committing_time_ - at <= time_to_notice)
       return "only-copy-on-lost-replica";
   }
+  for (Host host = 0; host < world_.servers.size(); ++host) {
+    const auto is_silent = [this](Host each) { return world_.contact(group_.last_leader(), each) == Contact::silent; };
+    if (record_ && std::ranges::count(record_->holders.may_reconnect, key_of(host)) > 0 && is_silent(host) &&
+        is_silent(writer_))
+      return "retired-replica-may-reconnect";
+  }
   for (const auto host : possible_replicas()) {
     const auto& replica = world_.servers[host];
     if (!is_readable(writer_) && is_readable(host) && replica.is_connected() && replica.channel->source == writer_ &&

@@ -52,12 +52,12 @@ TEST_CASE("A fact that was not read refuses each occasion that needs it") {
   CHECK(shop.veto(occasion) == "has not been compared with its cluster");
 }
 
-TEST_CASE("A stopped writable replica is a rival only of a master that takes no writes") {
+TEST_CASE("A stopped writable replica is a rival, except in the takeover of a writable master") {
   Shop shop;
   shop["db2"].read_only = false;
   shop["db2"].channels.front().io_thread = ThreadState::stopped;
   CHECK(shop.veto(Occasion::takeover).empty());
-  CHECK(shop.veto(Occasion::extra_writer).empty());
+  CHECK(shop.veto(Occasion::extra_writer).starts_with("db2:3306 takes writes too"));
   CHECK(shop.veto(Occasion::idle_takeover).starts_with("db2:3306 takes writes too"));
   CHECK(shop.veto(Occasion::reopening).starts_with("db2:3306 takes writes too"));
 }

@@ -79,10 +79,11 @@ po::options_description setup_flags(Options& options, Texts& texts) {
   add("standby", po::bool_switch(&options.standby), "with --source: the cluster takes no writes until it is promoted");
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
       "when no replica acknowledges a commit: wait (and lose nothing), or lose (go on after 10 s); off leaves "
-      "semi-sync as it is. Default: wait with two replicas or more, else lose");
+      "semi-sync as it is. Default: wait, unless the cluster is declared as lose");
   add("write-alone-after", po::value(&texts.write_alone_seconds)->value_name("SECONDS"),
       "for pairs: like --semi-sync wait, but a master without a replica commits alone after this time, and is then not "
-      "replaced until a replica has caught up");
+      "replaced until a replica has caught up. Default: the master's semi-sync timeout if it has one; else 10 for a "
+      "pair");
   add("rebuild", text(texts.rebuild, "CHOICE"),
       "manual, the default, prepares the rebuild command: a rewind, or else CLONE on MySQL and mariadb-backup over SSH "
       "on MariaDB. "

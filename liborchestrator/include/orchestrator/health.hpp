@@ -73,6 +73,7 @@ struct ClusterHealth {
   std::string protection{};                                   // "none", "active", "suspended", "lost" or "acknowledged"
   std::vector<Work> plan{};                                   // the most urgent first
   std::string possible_loss{};                                // for people: what the death of the master could lose
+  std::string durability_mode{};  // the setting Durability: "wait", "lose", or "" if the cluster has none
 };
 
 // In the order of the enumerators.

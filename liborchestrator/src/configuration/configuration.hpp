@@ -36,6 +36,7 @@ struct Configuration {
   AgentSettings agents;
   ClientCheckSettings client_check;
   std::shared_ptr<const NodePorts> ports;  // of an embedded node; may be null
+  std::string file;                        // the absolute path, if exactly one regular file was read
 };
 
 // Every key with its value as a JSON object, in the order of the reference page; secrets are redacted.

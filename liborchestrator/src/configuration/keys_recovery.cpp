@@ -62,7 +62,9 @@ constexpr Key recovery_keys[] = {
         .range(0, one_hour),
     recovery<&R::max_lost_transactions>(
         "MaxLostTransactions",
-        "How many of a dead master's known transactions the successor may lack in an automatic failover."),
+        "How many of a dead master's known transactions the successor may lack in an automatic failover. "
+        "If it is not set: 1,000, and none that a node saw more than a second before the failure, unless Durability is "
+        "lose."),
     recovery<&R::reduce_analysis_count>("ReduceReplicationAnalysisCount", "Not needed: the analysis runs in memory.")
         .without_effect(),
     recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes", "How long a detected failure stays active."),
@@ -80,9 +82,10 @@ constexpr Key recovery_keys[] = {
     recovery<&R::prefer_consistency_cluster_filters>(
         "PreferConsistencyClusterFilters",
         "Clusters whose silent master is not replaced automatically while it may still commit."),
-    recovery<&R::rebuild_save_directory>("RebuildSaveDirectory",
-                                         "Where the leader saves the transactions that a rebuild destroys, as binary "
-                                         "log files. If it is empty, they are not saved."),
+    recovery<&R::rebuild_save_directory>(
+        "RebuildSaveDirectory",
+        "Where the leader saves the transactions that a rebuild destroys, as binary "
+        "log files. A relative path starts at the working directory. If it is empty, they are not saved."),
     recovery<&R::stuck_master_cluster_filters>("RecoverStuckMasterClusterFilters",
                                                "Clusters, among those of RecoverMasterClusterFilters, whose master is "
                                                "fenced and replaced when it answers but cannot commit."),

@@ -344,7 +344,14 @@ ConfigurationFiles only_configuration_file(std::filesystem::path path) {
 }
 
 LoadOutcome load_configuration(const ConfigurationFiles& files, const Environment& environment) {
-  return Loader(files, environment).load();
+  auto outcome = Loader(files, environment).load();
+  std::error_code ignored;
+  auto read = files.paths;
+  std::erase_if(read, [&](const auto& path) { return !is_regular_file(path, ignored); });
+  if (outcome.configuration && read.size() == 1) {
+    outcome.configuration->file = absolute(read.front(), ignored).lexically_normal().string();
+  }
+  return outcome;
 }
 
 LoadOutcome reload_configuration(const Configuration& current, const ConfigurationFiles& files,

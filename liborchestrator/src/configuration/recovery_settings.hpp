@@ -41,12 +41,12 @@ struct ClientCheckSettings {
 
 struct RecoverySettings {
   std::vector<ClusterEntry> clusters;
-  std::string rebuild_save_directory;
+  std::string rebuild_save_directory = "saved-transactions";
   std::chrono::milliseconds master_ping_interval{250};
   std::chrono::milliseconds master_ping_timeout{1000};
   std::chrono::milliseconds master_failover_patience{0};  // of the clusters that the next one does not name
   ClusterDurations cluster_master_failover_patience;
-  std::int64_t max_lost_transactions = 1000;
+  std::optional<std::int64_t> max_lost_transactions;  // see ChoicePolicy::acceptable_loss
   bool reduce_analysis_count = true;
   std::chrono::minutes detection_block{60};
   std::chrono::minutes recovery_block_minutes{60};  // read only through recovery_block

@@ -60,7 +60,7 @@ class HealthAssessment {
   static bool suspends(const Point& point) {
     return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
            point.kind == Point::Kind::observe_only || point.kind == Point::Kind::recent_recovery ||
-           point.kind == Point::Kind::durability;
+           point.kind == Point::Kind::durability || point.kind == Point::Kind::unconfirmed;
   }
   [[nodiscard]] bool has(Point::Kind kind) const { return find_point(verdict_, kind) != nullptr; }
   // It takes writes, or is a standby whose master answers.
@@ -162,6 +162,14 @@ class HealthAssessment {
                  ((point.kind == Point::Kind::only_copy || point.kind == Point::Kind::outside_source) &&
                   verdict_.readiness.cluster.has_automated_master_recovery)) {
         add(Aspect::failover, Level::warning, point);
+      } else if (point.kind == Point::Kind::read_only && point.instance == master_.key() && is_writable(master_) &&
+                 verdict_.readiness.cluster.has_automated_master_recovery) {
+        // A server does not see a line that was added for setup until its next start.
+        const bool is_certain =
+            point.severity == Point::Severity::weakens && !rules_of(verdict_.readiness.durability).manages_semi_sync;
+        add(Aspect::fencing, is_certain ? Level::warning : Level::notice, point);
+      } else if (point.kind == Point::Kind::undeclared) {
+        add(Aspect::durability, Level::notice, point);
       } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {
         add(Aspect::settings, point.severity == Point::Severity::unknown ? Level::notice : Level::warning, point);
       } else if (point.kind == Point::Kind::source_channel || point.kind == Point::Kind::stream ||
@@ -171,7 +179,7 @@ class HealthAssessment {
         add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
       } else if ((spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) ||
                  point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica ||
-                 point.kind == Point::Kind::observe_only) {
+                 point.kind == Point::Kind::observe_only || point.kind == Point::Kind::reopened) {
         add(Aspect::failover, Level::notice, point);
       } else if (prevents(point) && !is_listed(point)) {
         add(Aspect::failover, is_urgent && !suspends(point) ? Level::critical : Level::warning, point);

@@ -157,6 +157,11 @@ class WriteAssessment {
     if (const auto* replaced = find(Point::Kind::old_master); replaced != nullptr && !replaced->remedy.empty()) {
       return remedy_of(*replaced);
     }
+    for (const auto kind : {Point::Kind::unconfirmed, Point::Kind::no_candidate}) {
+      if (const auto* const point = find(kind); point != nullptr && point->action) {
+        return remedy_of(*point);
+      }
+    }
     if (!verdict_.readiness.successor) {
       return {"start it; no replica can take its place"};
     }
@@ -237,6 +242,9 @@ class WriteAssessment {
         return make_remedy(other.key().to_string(), " is writable; unless it was promoted by hand, run: ",
                            conditional(Action{"set-read-only", other.key()}), ", then ", conditional(open));
       }
+    }
+    if (const auto* unconfirmed = find(Point::Kind::unconfirmed)) {
+      return remedy_of(*unconfirmed);
     }
     if (const auto* standby = find(Point::Kind::standby)) {
       return make_remedy(standby->remedy, "; if it is meant to take writes, run: ", conditional(open));

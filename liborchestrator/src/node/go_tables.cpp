@@ -9,15 +9,18 @@
 #include <charconv>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <thread>
 #include <utility>
 
+#include "recovery/replicated_store.hpp"
 #include "state/layout.hpp"
 #include "state/mysql/mysql_connection.hpp"
 #include "state/mysql/mysql_schema.hpp"
 #include "state/mysql/mysql_settings.hpp"
 #include "state/proposal.hpp"
 #include "topology/stored_observation.hpp"
+#include "topology/supervisor/imported_cluster.hpp"
 
 namespace orchestrator {
 namespace {
@@ -117,6 +120,27 @@ void add_times(const GoDatabase& database, GoTables& tables) {
   tables.commands.emplace_back(state::PutKeyValue{{go_import_time_key, std::to_string(tables.read_at)}});
 }
 
+// The masters that a failover has replaced, that are still lost, and that have not been seen writable since. The Go
+// program does not fence, so a server that it has seen writable may be in use again.
+void add_old_masters(const GoDatabase& database, std::vector<state::Command>& commands) {
+  if (!database.has_table("topology_recovery") || !database.has_table("database_instance_downtime")) return;
+  std::map<std::pair<std::string, topology::InstanceKey>, std::vector<topology::InstanceKey>> by_master;
+  database.select(
+      "SELECT DISTINCT s.cluster_name, m.hostname, m.port, r.hostname, r.port FROM topology_recovery r "
+      "JOIN database_instance_downtime d ON d.hostname = r.hostname AND d.port = r.port "
+      "JOIN database_instance o ON o.hostname = r.hostname AND o.port = r.port "
+      "JOIN database_instance s ON s.hostname = r.successor_hostname AND s.port = r.successor_port "
+      "JOIN database_instance m ON m.cluster_name = s.cluster_name AND m.master_host IN ('', '_') AND m.read_only = 0 "
+      "WHERE r.is_successful = 1 AND r.analysis LIKE 'DeadMaster%' AND d.downtime_active = 1 "
+      "AND d.reason = 'lost-in-recovery' AND o.cluster_name != s.cluster_name "
+      "AND (o.read_only = 1 OR o.last_seen <= r.end_recovery)",
+      [&](GoRow& row) { by_master[{row.at(0), key_at(row, 1)}].push_back(key_at(row, 3)); });
+  for (const auto& [master, old_masters] : by_master) {
+    commands.push_back(state_command(
+        topology::supervisor::imported_cluster(id_of_go_cluster(master.first), master.second, old_masters)));
+  }
+}
+
 // Names of tables and columns: go/db/generate_base.go and generate_patches.go of the Go program.
 GoTables read_go_database(const GoDatabase& database, std::chrono::minutes rule_lifetime) {
   GoReader reader(database);
@@ -164,6 +188,7 @@ GoTables read_go_database(const GoDatabase& database, std::chrono::minutes rule_
       });
   reader.add("hostname_unresolve", "hostname, unresolved_hostname, " + time("last_registered"), "",
              [](GoRow& row) { return state::RegisterHostnameUnresolve{{row.at(0), row.at(1), time_at(row, 2)}}; });
+  add_old_masters(database, reader.commands);
   GoTables tables{
       std::move(reader.commands),
       fmt::format("{} instances, {} aliases, {} alias overrides, {} tags, {} downtimes and {} promotion rules "

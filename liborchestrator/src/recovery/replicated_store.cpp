@@ -66,13 +66,17 @@ struct StateCommand {
 
 }  // namespace
 
+state::Command state_command(supervisor::Command command) {
+  return std::visit(StateCommand(), command);
+}
+
 asio::awaitable<state::Result<state::Answers>> ReplicatedStore::apply(std::vector<supervisor::Command> commands) {
   std::vector<state::Command> converted;
   bool changes_annotations = false;
   for (auto& command : commands) {
     changes_annotations = changes_annotations || std::holds_alternative<state::BeginDowntime>(command) ||
                           std::holds_alternative<state::EndDowntime>(command);
-    converted.push_back(std::visit(StateCommand(), command));
+    converted.push_back(state_command(std::move(command)));
   }
   return changes_annotations ? operators_.apply(std::move(converted))
                              : state_.apply(std::move(converted), group::Repetition::harmless, group::Proposer::leader);

@@ -7,6 +7,8 @@
 
 namespace orchestrator {
 
+[[nodiscard]] state::Command state_command(topology::supervisor::Command command);
+
 // What it refers to outlives it.
 class ReplicatedStore final : public topology::supervisor::OperationStore {
  public:

@@ -22,9 +22,10 @@ std::string legacy_audit_type(const topology::Finding& finding) {
 
 state::Command recovery_line(std::string type, const topology::Finding& finding,
                              const topology::recovery::RecoveryReport& report) {
-  const auto outcome = report.successful() && report.successor
-                           ? "recovered by " + report.successor->to_string()
-                           : fmt::format("not recovered ({})", to_string(report.end));
+  const auto outcome =
+      report.successful() && report.successor == finding.key ? "the master was read-only, and has been made writable"
+      : report.successful() && report.successor              ? "recovered by " + report.successor->to_string()
+                                                             : fmt::format("not recovered ({})", to_string(report.end));
   return state::RecordAudit{
       {.at = supervisor::stored_now(),
        .type = std::move(type),

@@ -54,6 +54,11 @@ auto by_cluster(const std::vector<ClusterEntry>& entries, const Setting& setting
   };
 }
 
+std::optional<std::uint64_t> acceptable_loss(const RecoverySettings& from) {
+  const auto& limit = from.max_lost_transactions;
+  return limit ? std::optional(static_cast<std::uint64_t>(std::max<std::int64_t>(0, *limit))) : std::nullopt;
+}
+
 topology::ClusterSettings own_settings(const ClusterEntry& entry) {
   if (!entry.overrides.values) return {.write_alone_after = entry.write_alone_after};
   const auto given = [&entry](std::string_view key, auto value) {
@@ -61,7 +66,7 @@ topology::ClusterSettings own_settings(const ClusterEntry& entry) {
   };
   const auto& from = entry.overrides.values->recovery;
   const auto& limits = entry.overrides.values->maintenance;
-  return {.acceptable_loss = given("MaxLostTransactions", static_cast<std::uint64_t>(from.max_lost_transactions)),
+  return {.acceptable_loss = entry.overrides.has("MaxLostTransactions") ? acceptable_loss(from) : std::nullopt,
           .prevent_cross_data_center = given("PreventCrossDataCenterMasterFailover", from.prevent_cross_data_center),
           .prevent_cross_region = given("PreventCrossRegionMasterFailover", from.prevent_cross_region),
           .fail_on_lag = given("FailMasterPromotionOnLagMinutes", from.fail_promotion_on_lag),
@@ -155,7 +160,7 @@ topology::recovery::ChoicePolicy choice_policy(const Configuration& configuratio
   policy.prevent_cross_data_center = from.prevent_cross_data_center;
   policy.prevent_cross_region = from.prevent_cross_region;
   policy.fail_on_lag = from.fail_promotion_on_lag;
-  policy.acceptable_loss = static_cast<std::uint64_t>(std::max<std::int64_t>(0, from.max_lost_transactions));
+  policy.acceptable_loss = acceptable_loss(from);
   return policy;
 }
 
@@ -291,6 +296,7 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.co_master_must_promote_other_co_master = from.co_master_must_promote_other_co_master;
   policy.injects_pseudo_gtid = configuration.pseudo_gtid.automatic;
   policy.has_other_nodes = configuration.raft.enabled;
+  policy.configuration_file = configuration.file;
   policy.durability = by_cluster(from.clusters, &ClusterEntry::durability);
   policy.rebuilds = by_cluster(from.clusters, &ClusterEntry::auto_rebuild);
   policy.rewinds = by_cluster(from.clusters, &ClusterEntry::auto_rewind);

@@ -126,6 +126,9 @@ std::vector<std::string> topology_privileges(Cluster& cluster, const Options& op
   if (options.rebuild != Rebuild::off) {
     std::ranges::copy(topology::rewind_privileges(master.version), std::back_inserter(privileges));
   }
+  if (!master.version.is_mariadb() && master.version.number >= topology::VersionNumber{8, 0, 11}) {
+    privileges.emplace_back("PERSIST_RO_VARIABLES_ADMIN");  // for SET PERSIST_ONLY super_read_only
+  }
   if (uses_clone(cluster, options)) {
     std::ranges::copy(topology::supervisor::clone_privileges(), std::back_inserter(privileges));
   }
@@ -153,7 +156,24 @@ class AccountPlanner {
   // The privileges are listed by the object that they are granted on.
   using Privileges = std::map<std::string, std::vector<std::string>>;
 
+  // An account of the configuration keeps its hosts, unless the operator names another.
   Result<void> add(const Credentials& login, const std::string& host, const Privileges& privileges) {
+    const bool keeps_hosts = !accounts_.are_new && host == Options().account_host;
+    const auto hosts = keeps_hosts ? hosts_of_account(cluster_, cluster_.master().key, login.user) : std::vector{host};
+    if (!hosts) {
+      return hosts.error();
+    }
+    Result<void> done;
+    for (const auto& each : hosts->empty() || std::ranges::count(*hosts, host) > 0 ? std::vector{host} : *hosts) {
+      done = done ? add_for_host(login, each, privileges) : done;
+    }
+    return done;
+  }
+
+  Steps steps;
+
+ private:
+  Result<void> add_for_host(const Credentials& login, const std::string& host, const Privileges& privileges) {
     const ProvideAccount account{.user = login.user, .host = host, .password = login.password, .is_logged = is_logged_};
     const auto of_master = grants_on(cluster_.master().key, account);
     for (auto server = cluster_.servers().rbegin(); server != cluster_.servers().rend(); ++server) {
@@ -171,9 +191,6 @@ class AccountPlanner {
     return {};
   }
 
-  Steps steps;
-
- private:
   // "" if it does not exist. Only the password proves that an account is ours.
   Result<std::string> grants_on(const InstanceKey& server, const ProvideAccount& account) {
     const auto exists = cluster_.text(server, fmt::format("SELECT 1 FROM mysql.user WHERE User = {} AND Host = {}",
@@ -243,7 +260,9 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   AccountPlanner planner(cluster, options, accounts);
   auto done = options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>();
   done = done ? planner.add(accounts.topology, options.account_host, privileges) : done;
-  done = done ? planner.add(accounts.replication, replication_host(options), {{"*.*", {"REPLICATION SLAVE"}}}) : done;
+  if (done && !accounts.replication.user.empty()) {
+    done = planner.add(accounts.replication, replication_host(options), {{"*.*", {"REPLICATION SLAVE"}}});
+  }
   if (!done || planner.steps.empty()) {
     return done ? Result<Steps>(Steps()) : done.error();
   }
@@ -267,6 +286,9 @@ Result<Steps> plan_replica_accounts(Cluster& cluster, const InstanceKey& server,
       cluster.try_login(master, accounts.topology)) {
     return failure("{} has the account {} with another password than {}; drop it there after SET sql_log_bin = 0",
                    server.to_string(), accounts.topology.user, master.to_string());
+  }
+  if (accounts.replication.user.empty()) {
+    return failure("the configuration has no ReplicationUser, with which {} could replicate", server.to_string());
   }
   Steps steps;
   // A copy brings both accounts with it.
@@ -317,7 +339,8 @@ Steps plan_channels(Cluster& cluster, const Options& options, const Accounts& ac
   Steps steps;
   for (const auto& replica : cluster.servers()) {
     const auto* const source = cluster.source_of(replica);
-    if (source == nullptr || replica.primary_channel()->user == accounts.replication.user) {
+    if (source == nullptr || accounts.replication.user.empty() ||
+        replica.primary_channel()->user == accounts.replication.user) {
       continue;
     }
     const auto& user = replica.primary_channel()->user;

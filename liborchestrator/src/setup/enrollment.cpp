@@ -92,7 +92,7 @@ Result<Enrollment::Way> way_without_configuration(const Enrollment& chosen, cons
     return Enrollment::Way::entry;
   }
   return failure(
-      "an orchestrator is running{}, and no file with its MySQLTopologyUser and ReplicationUser can be read. Name its "
+      "an orchestrator is running{}, and no file with its MySQLTopologyUser can be read. Name its "
       "configuration with --config, "
       "or give this cluster its own accounts with --account",
       is_denied ? "" : " for " + (other->cluster_alias.empty() ? other->cluster_name : other->cluster_alias));

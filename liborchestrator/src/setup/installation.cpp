@@ -9,6 +9,7 @@
 #include "configuration/loader.hpp"
 #include "configuration/shared_settings.hpp"
 #include "orchestrator/text.hpp"
+#include "settings/recovery_policies.hpp"
 
 namespace orchestrator::setup {
 namespace {
@@ -64,17 +65,13 @@ Installation ask_node(const ClientOptions& access, std::string_view cluster) {
   return {.node = std::move(*client), .fleet = std::move(*fleet)};
 }
 
-bool has_accounts(const Configuration& configuration) {
-  return !configuration.topology.user.empty() && !configuration.attributes.replication_user.empty();
-}
-
 Result<Installation> from_file(const std::filesystem::path& file, const Options& options, std::string_view cluster) {
   auto loaded = load_configuration(only_configuration_file(file), process_environment());
   if (!loaded.configuration) {
     return failure("{}", without_blanks_around(to_lines(loaded.diagnostics)));
   }
-  if (!has_accounts(*loaded.configuration)) {
-    return failure("{} does not have both MySQLTopologyUser and ReplicationUser", file.string());
+  if (loaded.configuration->topology.user.empty()) {
+    return failure("{} does not have MySQLTopologyUser", file.string());
   }
   auto found = ask_node(access_to(*loaded.configuration, options), cluster);
   found.file = file;
@@ -201,6 +198,22 @@ bool declares(const Configuration& configuration, const Cluster& cluster, const 
   return std::ranges::any_of(cluster.servers(), [&](const auto& server) {
     return std::ranges::any_of(cluster.names_of(server.key), is_named);
   });
+}
+
+topology::Durability declared_durability(const Installation& installation, const Cluster& cluster,
+                                         const std::string& alias) {
+  const auto* const master = installation.find(cluster, cluster.master().key);
+  const auto health =
+      master == nullptr ? installation.why_no_node : blocking(installation.node->health(master->cluster_name));
+  for (const auto each : {topology::Durability::wait, topology::Durability::lose}) {
+    if (health && !health->empty() && health->front().durability_mode == to_string(each)) {
+      return each;
+    }
+  }
+  topology::Cluster named;
+  named.name = cluster.master().key.to_string();
+  named.alias = alias;
+  return supervisor_policy(installation.configuration.value_or(Configuration())).durability(named);
 }
 
 bool is_there(const std::filesystem::path& path) {

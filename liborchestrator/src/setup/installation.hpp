@@ -33,6 +33,9 @@ struct Installation {
 [[nodiscard]] Accounts accounts_in(const Configuration& configuration);
 // Whether the file itself names the cluster.
 [[nodiscard]] bool declares(const Configuration& configuration, const Cluster& cluster, const std::string& alias);
+// By the running node, or else by the file.
+[[nodiscard]] topology::Durability declared_durability(const Installation& installation, const Cluster& cluster,
+                                                       const std::string& alias);
 
 [[nodiscard]] bool is_there(const std::filesystem::path& path);
 // "" if it cannot be read.

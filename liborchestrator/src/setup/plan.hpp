@@ -11,9 +11,9 @@ namespace orchestrator::setup {
 
 struct Accounts {
   topology::mysql::Credentials topology;
-  topology::mysql::Credentials replication;
-  std::string api_password;  // of a group
-  bool are_new = true;       // no earlier run has written them to a file
+  topology::mysql::Credentials replication;  // empty if the configuration leaves it to the replicas
+  std::string api_password;                  // of a group
+  bool are_new = true;                       // no earlier run has written them to a file
 };
 
 // Thirty characters that pass the servers' password validation.
@@ -50,6 +50,9 @@ struct SettingsPlan {
   // For these variables a statement has hidden what the option file says.
   std::map<InstanceKey, std::set<std::string>> set_at_runtime;
 };
+// Completes the options; only the operator chooses `lose`. A pair, and a master with a short timeout, go on committing
+// without a replica, but by WriteAloneAfterSeconds. Options::semi_sync stays empty if the present settings are right.
+void choose_semi_sync(const Cluster& cluster, topology::Durability declared, Options& options);
 [[nodiscard]] Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options);
 // For one server that is to be like the master. The steps refer to `server`.
 [[nodiscard]] Result<SettingsPlan> plan_replica_settings(Cluster& cluster, const Options& options,

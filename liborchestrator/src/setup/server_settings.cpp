@@ -55,14 +55,10 @@ class SettingsPlanner {
  public:
   SettingsPlanner(Cluster& cluster, const Options& options) : cluster_(cluster), options_(options) {
     const auto& present = cluster.master().semi_sync;
-    const auto usual = count_ackers(cluster) > 1 ? SemiSync::wait : SemiSync::lose;
-    const auto asked =
-        options.write_alone_after.count() > 0 ? options.semi_sync.value_or(SemiSync::wait) : options.semi_sync;
-    const auto choice = asked.value_or(usual);
-    if (choice != SemiSync::off) {
-      timeout_ = !asked && present.master_enabled ? present.master_timeout
-                 : choice == SemiSync::wait       ? endless_timeout
-                                                  : usual_timeout;
+    if (!options.semi_sync && present.master_enabled) {
+      timeout_ = present.master_timeout;
+    } else if (options.semi_sync != SemiSync::off) {
+      timeout_ = options.semi_sync == SemiSync::lose ? usual_timeout : endless_timeout;
     }
   }
 
@@ -113,7 +109,7 @@ class SettingsPlanner {
   }
 
  private:
-  [[nodiscard]] bool waits() const { return timeout_ >= endless_timeout; }
+  [[nodiscard]] bool waits() const { return timeout_ >= topology::shortest_endless_timeout; }
 
   // Under `wait` a replica starts without its role, and there may be no leader yet to enable it.
   [[nodiscard]] bool restarts_would_stop_writes() const {
@@ -339,6 +335,22 @@ bool uses_clone(const Cluster& cluster, const Options& options) {
   return options.rebuild != Rebuild::off && std::ranges::all_of(cluster.servers(), [](const Instance& each) {
            return !each.version.is_mariadb() && each.version.number >= topology::VersionNumber{8, 0, 17};
          });
+}
+
+void choose_semi_sync(const Cluster& cluster, topology::Durability declared, Options& options) {
+  const auto& present = cluster.master().semi_sync;
+  const bool has_chosen = options.semi_sync || options.write_alone_after.count() > 0;
+  if (has_chosen) {
+    options.semi_sync = options.semi_sync.value_or(SemiSync::wait);
+  } else if (declared == topology::Durability::lose) {
+    options.semi_sync = present.master_enabled ? std::nullopt : std::optional(SemiSync::lose);
+  } else if (!present.master_enabled || present.master_timeout < topology::shortest_endless_timeout) {
+    options.semi_sync = SemiSync::wait;
+    if (declared != topology::Durability::wait && (present.master_enabled || count_ackers(cluster) < 2)) {
+      const auto former = present.master_enabled ? present.master_timeout : usual_timeout;
+      options.write_alone_after = std::max(std::chrono::ceil<std::chrono::seconds>(former), std::chrono::seconds(1));
+    }
+  }
 }
 
 Result<SettingsPlan> plan_settings(Cluster& cluster, const Options& options) {

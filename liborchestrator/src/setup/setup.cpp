@@ -163,6 +163,9 @@ class ProtectCluster final : public Plan::Work {
     const auto found = done ? plan_enrollment(cluster, options) : done.error();
     const auto accounts = found ? plan_accounts(cluster, options, found->accounts) : found.error();
     const auto gtids = accounts ? plan_gtids(cluster, options) : accounts;
+    if (gtids) {
+      choose_semi_sync(cluster, declared_durability(found->installation, cluster, found->alias), options);
+    }
     const auto settings = gtids ? plan_settings(cluster, options) : gtids.error();
     if (!settings) {
       return settings.error();

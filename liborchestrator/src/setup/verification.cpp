@@ -33,7 +33,7 @@ Result<void> check_grants(Cluster& cluster) {
 std::string describe_readiness(const topology::supervisor::ClusterReadiness& readiness) {
   std::string text = readiness.is_ready() ? "\nReadiness: ready\n" : "\nReadiness: not ready yet\n";
   for (const auto& point : readiness.points) {
-    if (!point.setting) {
+    if (!point.setting && point.kind != topology::supervisor::ReadinessPoint::Kind::undeclared) {
       const auto instance = point.instance.is_valid() ? point.instance.to_string() + ": " : "";
       text += "  " +
               topology::log_text(fmt::format("{}: {}{}{}{}", to_string(point.severity), instance, point.problem,
@@ -111,7 +111,10 @@ Result<void> check_clone_logins(Cluster& cluster, const Options& options) {
 
 Result<void> verify(Cluster& administered, const Options& options, const Accounts& accounts, const Print& print) {
   auto done = await_logins(administered, accounts.topology);
-  if (done && options.replication_host.empty()) {
+  const auto hosts = hosts_of_account(administered, administered.master().key, accounts.replication.user);
+  const bool has_account = !accounts.replication.user.empty();
+  if (done && has_account && options.replication_host.empty() && hosts &&
+      std::ranges::count(*hosts, options.account_host) > 0) {
     done = await_logins(administered, accounts.replication);
   }
   Cluster cluster(options, accounts.topology);
@@ -130,7 +133,12 @@ Result<void> verify(Cluster& administered, const Options& options, const Account
   if (const auto failover = cluster.dry_run_failover(); !failover) {
     return failure("a failover would not work yet: {}", failover.error().context);
   }
-  if (const auto takeover = cluster.dry_run_takeover(); !takeover) {
+  if (const auto takeover = cluster.dry_run_takeover(); !takeover && !has_account) {
+    print("The dry run of a failover has passed.\nWarning: a switchover would not work yet: " +
+          topology::log_text(takeover.error().context) +
+          ". Add ReplicationUser and ReplicationPassword to the configuration.\n");
+    return {};
+  } else if (!takeover) {
     return failure("a switchover would not work yet: {}", takeover.error().context);
   }
   print("Dry runs of a failover and a switchover have passed.\n");

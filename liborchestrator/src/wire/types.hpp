@@ -44,7 +44,8 @@ BOOST_DESCRIBE_STRUCT(ClusterExplanation::OldMaster, (), (key, successor, cluste
 // Its cluster, master and successor are those of the object around it.
 BOOST_DESCRIBE_STRUCT(ClusterHealth, (),
                       (level, summary, takes_writes, can_fail_over, can_switch_over, durability, possible_loss,
-                       endpoints_lead_to_master, max_lag, protection, problems, plan, origins, members))
+                       endpoints_lead_to_master, max_lag, protection, problems, plan, origins, members,
+                       durability_mode))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Hold, (), (kind, reason, release))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Problem, (),
                       (aspect, level, code, instance, problem, remedy, actions, hold, work, member_state, cause))

@@ -154,6 +154,8 @@ class Discovery {
   [[nodiscard]] boost::asio::awaitable<Result<void>> settled(InstanceKey member, mysql::Deadline deadline);
   // Registers an instance for good: it is tried again and again until it answers.
   void add_seed(const InstanceKey& key);
+  // The seeds that have never answered, sorted.
+  [[nodiscard]] std::vector<InstanceKey> unread_seeds() const;
   // Probes a known instance now. Errors: as discover(); Errc::invalid_argument for an unknown one.
   boost::asio::awaitable<Result<std::shared_ptr<const Observation>>> refresh(InstanceKeyView key) {
     return refresh_instance(key);

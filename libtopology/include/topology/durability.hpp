@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "topology/instance_key.hpp"
@@ -25,6 +26,11 @@ enum class Durability {
   lose,  // semi-sync is kept on, but a failover prefers a writer to waiting for proof
 };
 
+// As the setting Durability has it; "" for undeclared.
+[[nodiscard]] constexpr std::string_view to_string(Durability durability) noexcept {
+  return durability == Durability::wait ? "wait" : durability == Durability::lose ? "lose" : "";
+}
+
 // All that depends on a cluster's durability. The record of the writer, the fence and the repairs do not.
 struct DurabilityRules {
   bool needs_proof = false;  // the write term lists the semi-sync replicas, and a successor is proved by that list
@@ -41,6 +47,9 @@ struct DurabilityRules {
 // The largest semi-sync timeout that MySQL accepts, about 49 days.
 inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'295};
 
+// A timeout that outlasts any failover counts as endless.
+inline constexpr std::chrono::hours shortest_endless_timeout{1};
+
 // The range of WriteAloneAfterSeconds; zero is never.
 [[nodiscard]] inline bool is_write_alone_delay(std::chrono::seconds delay) noexcept {
   return delay.count() >= 0 && delay <= std::chrono::days(1);
@@ -48,7 +57,7 @@ inline constexpr std::chrono::milliseconds endless_semi_sync_timeout{4'294'967'2
 
 // Whether a master with these settings waits for a replica throughout any failover.
 [[nodiscard]] inline bool waits_indefinitely(const SemiSync& master) noexcept {
-  return master.master_enabled && master.master_status && master.master_timeout >= std::chrono::hours(1);
+  return master.master_enabled && master.master_status && master.master_timeout >= shortest_endless_timeout;
 }
 
 // How many replicas must have each commit of such a master; 0 for any other.
@@ -79,8 +88,10 @@ struct CommitHolders {
   bool released_at_shutdown = false;
   // Those of `in_baseline` that were read after the master's process had ended. They may also restart or fail.
   std::vector<InstanceKey> sealed{};
-  // The record comes from a backup, and the master has not been read since. The other fields may be outdated.
+  // The record comes from a backup, and the master has not been confirmed since. The other fields may be outdated.
   bool is_restored = false;
+  // Semi-sync replicas that were taken off the list unread. They acknowledge again if they reach the master.
+  std::vector<InstanceKey> may_reconnect{};
 
   [[nodiscard]] bool is_in_baseline(const InstanceKey& replica) const {
     return std::ranges::count(in_baseline, replica) > 0;

@@ -13,15 +13,9 @@ namespace topology::cluster {
 namespace {
 
 std::set<InstanceKey> members_beside(const Readings& readings, const CommitHolders& holders) {
-  const auto& topology = readings.topology;
   std::set<InstanceKey> members(readings.replicas.begin(), readings.replicas.end());
   for (const auto& listed : holders.replicas) {
     members.insert(listed.key);
-  }
-  if (const auto index = topology.find(readings.server); index && holders.is_restored) {
-    for (const auto member : topology.cluster_of(topology.node(*index)).members) {
-      members.insert(topology.node(member).key());
-    }
   }
   return members;
 }
@@ -55,7 +49,7 @@ std::optional<UnseenSuccessor> find_unseen_successor(const Readings& readings, c
     const auto state = readings.of(key).state;
     const auto source = new_source_of(key, readings, holders);
     if (!state || state->version.is_mariadb() != master.state->version.is_mariadb() ||
-        !(holders.is_restored || source || state->channels.empty() || std::ranges::count(suspects, key) > 0)) {
+        !(source || state->channels.empty() || std::ranges::count(suspects, key) > 0)) {
       continue;
     }
     const auto extra = recovery::find_extra_transactions(*state, *master.state);

@@ -15,7 +15,7 @@ struct UnseenSuccessor {
 };
 
 // Pure. Transactions that the master lacks are errant, unless something else shows that the master has changed: their
-// holder has no source, or is a listed replica below another server, or the record comes from a backup. `suspects` are
+// holder has no source, or is a listed replica below another server. `suspects` are
 // further servers that may have been made writable.
 [[nodiscard]] std::optional<UnseenSuccessor> find_unseen_successor(const Readings& readings,
                                                                    const CommitHolders& holders,

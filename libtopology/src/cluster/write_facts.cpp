@@ -112,7 +112,8 @@ WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, Ow
   }
   if (const auto* const read = std::get_if<OwnPast>(&past)) {
     facts.lost_history_ = find_lost_history(readings, *read);
-    facts.unseen_successor_ = find_unseen_successor(readings, read->holders).value_or(UnseenSuccessor()).problem;
+    facts.unseen_successor_ =
+        find_unseen_successor(readings, read->holders).value_or(UnseenSuccessor{{}, read->doubt}).problem;
   }
   facts.abandoned_commits_ =
       std::visit(Overloaded{[](Unread) { return Finding(); }, [](NoOtherMaster) { return Finding(""); },

@@ -15,6 +15,7 @@ struct OwnPast {
   recovery::SeenHistory seen;
   std::string restart;  // why its restart may have lost commits; "" if it has not
   CommitHolders holders{};
+  std::string doubt{};  // see ReadOnlyMaster::doubt
 };
 
 // No other server has commits that would be given up, or the caller's failover compares them itself.

@@ -316,6 +316,11 @@ Planned statements_for(ControlBackend& backend, const Change& change, Deadline d
             return at_once(access_statements(version, set.access, server_limit(deadline)));
           },
           [&](const PersistRole&) { return persist_statements(backend, deadline); },
+          [](const PersistFence& fence) {
+            return one(
+                fence.enabled ? "SET PERSIST_ONLY super_read_only = ON" : "RESET PERSIST IF EXISTS super_read_only",
+                Need::read_only);
+          },
           [&](const LockCommits&) { return at_once(lock_statements(version, server_limit(deadline))); },
           [&](const SemiSyncSource& source) { return at_once(semi_sync_source_statements(variables, source)); },
           [&](const SemiSyncReplica& replica) { return at_once(replica_role_statements(version, variables, replica)); },

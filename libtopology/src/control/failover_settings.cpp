@@ -80,6 +80,15 @@ bool is_any_persisted(const ResultSet& variables) {
   return false;
 }
 
+bool starts_super_read_only(const ResultSet& variables) {
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    if (variables.row(i).text("VARIABLE_NAME") == "super_read_only") {
+      return after_restart(variables.row(i)) == true;
+    }
+  }
+  return false;
+}
+
 // The other needs make a failover better.
 bool may_promote(const std::vector<std::string_view>& missing, const ServerVersion& version) {
   constexpr std::array indispensable{Need::replication_status, Need::replication_threads, Need::read_only};
@@ -196,6 +205,15 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
   if (answers.size() > 2) {
     settings.read_only_after_restart = any_after_restart(answers[2]);
     settings.is_read_only_persisted = is_any_persisted(answers[2]);
+    settings.starts_super_read_only = starts_super_read_only(answers[2]);
+    // SET PERSIST_ONLY needs it also for a dynamic variable (tried on MySQL 8.4.2).
+    constexpr std::string_view to_persist = "PERSIST_RO_VARIABLES_ADMIN";
+    const bool is_permitted = has_privilege(answers[0], to_persist);
+    settings.may_persist_fence = is_permitted && !settings.is_read_only_persisted;
+    if (!version.is_mariadb() && !is_permitted && !settings.starts_super_read_only) {
+      settings.optional_grants.push_back(
+          {grant_text(to_persist, account), "it starts with super_read_only, so that an old master takes no writes"});
+    }
   }
   settings.starts_as_semi_sync_replica = answers.size() > 3 && any_after_restart(answers[3]) == true;
   constexpr VersionNumber first_with_system_user{8, 0, 16};

@@ -212,6 +212,16 @@ ProblemWords words_of(Kind kind) noexcept {
               "No replica qualifies as the [stream replica](publishing.md#the-stream-replica), or the readers have not "
               "moved to it.",
               "Bring back or add a semi-sync replica."};
+    case Kind::unconfirmed:
+      return {"unconfirmed", "The state was restored, and the cluster is [on hold](holds.md#after-a-restore).",
+              "Start its members, or confirm a master with `set-writeable` or `recover`."};
+    case Kind::reopened:
+      return {"reopened", "`RecoverNonWriteableMaster` has made the master writable within the last ten minutes.",
+              "`pause` the cluster before you make its master read-only."};
+    case Kind::undeclared:
+      return {"undeclared",
+              "The cluster is recovered automatically, and has no `Durability`. A failover can lose commits.",
+              "Run [`setup`](../how-to/migrate.md#protect-the-clusters) with the configuration file."};
     case Kind::galera:
       return {"galera", "The master is a Galera node, so no replica is promoted.",
               "If it fails, `relocate` its replicas below another node."};
@@ -233,7 +243,7 @@ std::string_view to_string(PlannedAction::Stage stage) noexcept {
 
 bool is_intended(Kind kind) noexcept {
   return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica ||
-         kind == Kind::durability || kind == Kind::observe_only;
+         kind == Kind::durability || kind == Kind::observe_only || kind == Kind::unconfirmed;
 }
 
 bool ClusterReadiness::is_ready() const noexcept {

@@ -308,6 +308,9 @@ void MasterWatch::pinged(const mysql::StatementResults& answer, SystemTime asked
     if (last_seen_->server_id != server_id) {
       follow_replicas();
     }
+    // The plugin may be installed while this session is open, as by setup.
+    learned_ =
+        last_seen_->semi_sync.available || (!master_.needs_acknowledgements && master_.semi_sync_replicas.empty());
   } else {
     next_ping_ = Clock::now();
   }

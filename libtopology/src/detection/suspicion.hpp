@@ -42,7 +42,8 @@ struct Suspicion {
   std::ptrdiff_t held_replicas = 0;        // at the last judgement
   bool was_dead = false;                   // reported so at least once
   bool was_proven = false;                 // likewise, since it was last reported dead
-  bool tried_after_return = false;         // it was dead, and a replica reached it again
+  bool was_refused = false;
+  bool tried_after_return = false;  // it was dead, and a replica reached it again
   bool over = false;
 
   void end() {

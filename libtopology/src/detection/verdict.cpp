@@ -208,8 +208,12 @@ void MasterWatch::report(const FailureEvidence& evidence) {
     end_suspicion();
     return;
   }
-  if (suspicion->reported == verdict && suspicion->judgement.is_proven && !suspicion->was_proven) {
+  // A failover may be waiting for a silent master to refuse connections.
+  const bool is_newly_refused = suspicion->judgement.is_refused && !suspicion->was_refused;
+  if (suspicion->reported == verdict && suspicion->judgement.is_proven &&
+      (!suspicion->was_proven || is_newly_refused)) {
     suspicion->was_proven = true;
+    suspicion->was_refused = suspicion->judgement.is_refused;
     context_->events.on_proven({master_.key, suspicion->judgement, evidence});
     return;
   }
@@ -238,6 +242,7 @@ void MasterWatch::report(const FailureEvidence& evidence) {
   if (verdict == FailureVerdict::dead) {
     suspicion->was_dead = true;
     suspicion->was_proven = suspicion->judgement.is_proven;
+    suspicion->was_refused = suspicion->judgement.is_refused;
     discount_cut_off_clients();
     for (const auto& replica : replicas_) {
       replica->leave_alone();

@@ -54,6 +54,10 @@ void Discovery::add_seed(const InstanceKey& key) {
   fleet_->know(key)->seed = true;
 }
 
+std::vector<InstanceKey> Discovery::unread_seeds() const {
+  return fleet_->unread_seeds();
+}
+
 asio::awaitable<ObservationResult> Discovery::refresh_instance(InstanceKey key) {
   return fleet_->refresh(std::move(key));
 }

@@ -71,6 +71,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void expire_resolved_names() { resolver_.expire(); }
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
+  [[nodiscard]] std::vector<InstanceKey> unread_seeds() const;
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
   void note_deposed(const InstanceKey& deposed, const InstanceKey& master);

@@ -81,6 +81,17 @@ void Fleet::grant_claimed_alias(const Cluster& cluster) {
   picture_is_old_ = true;
 }
 
+std::vector<InstanceKey> Fleet::unread_seeds() const {
+  std::vector<InstanceKey> seeds;
+  for (const auto& [key, entry] : entries_) {
+    if (entry->seed && !entry->measured()) {
+      seeds.push_back(key);
+    }
+  }
+  std::ranges::sort(seeds);
+  return seeds;
+}
+
 void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
   inputs_.successors[cluster] = successor;
   inputs_.cluster_ids[successor] = cluster;  // it may have got another id while it was down

@@ -16,15 +16,13 @@ class JournaledTerms final : public WriteTerms {
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& /*member*/) const override {
     return operation_.journaled_term;
   }
-  [[nodiscard]] std::optional<recovery::WriteTerm> find_restored(const InstanceKey& /*member*/) const override {
-    return std::nullopt;
-  }
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
   void begin_interruption(const ReplicaProcess& /*replica*/) override {}  // the journal has the undo
   void end_interruption(const InstanceKey& /*replica*/) override {}
   [[nodiscard]] bool is_interrupted(const InstanceKey& /*replica*/) const override { return false; }
   [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& /*server*/) const override { return {}; }
   [[nodiscard]] bool is_deposed(const InstanceKey& /*server*/) const override { return false; }
+  [[nodiscard]] bool is_guarded(const InstanceKey& /*server*/) const override { return false; }
   [[nodiscard]] bool may_enlist(const InstanceKey& /*replica*/) const override { return false; }
   [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(
       const InstanceKey& /*server*/) const override {

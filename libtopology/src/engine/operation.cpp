@@ -246,6 +246,9 @@ Done Operation::change(Server& server, mysql::Change change, Repetition repetiti
 
 Done Operation::change_once(Server& server, mysql::Change change, Repetition repetition,
                             std::optional<Clock::time_point> deadline) {
+  if (std::holds_alternative<mysql::PersistRole>(change) && terms_->is_guarded(server.key())) {
+    co_return Result<void>();
+  }
   // Coordinates and credentials of a source cannot be compared.
   const bool is_comparable = repetition == Repetition::again || !std::holds_alternative<mysql::SourceChange>(change);
   const bool is_current = server.is_read() && (repetition == Repetition::again || urgency_ == Urgency::planned);

@@ -30,6 +30,7 @@ BOOST_DESCRIBE_STRUCT(ProvideAccount, (), (user, host, privileges, is_logged))
 BOOST_DESCRIBE_STRUCT(ReplayEvents, (), (commits))   // without the rows
 BOOST_DESCRIBE_STRUCT(ChangeOutsideChannel, (), ())  // it is never pending
 BOOST_DESCRIBE_STRUCT(EndLogReaders, (), (hosts))
+BOOST_DESCRIBE_STRUCT(PersistFence, (), (enabled))
 }  // namespace topology::mysql
 
 namespace topology::operations {

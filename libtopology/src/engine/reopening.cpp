@@ -85,7 +85,7 @@ boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& 
   for (const auto* replica : replicas) {
     (replica->is_read() ? readings.replicas : unread).push_back(replica->key());
   }
-  cluster::OwnPast past{{known.last_seen, known.was_seen_writable}, "", known.holders};
+  cluster::OwnPast past{{known.last_seen, known.was_seen_writable}, "", known.holders, known.doubt};
   if (master.state.read_only) {
     past.restart = co_await describe_doubtful_restart(operation, master);
   }

@@ -3,9 +3,10 @@
 
 #include <algorithm>
 
+#include "engine/journaled_terms.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
-#include "recovery/transactions.hpp"
+#include "recovery/durability_proof.hpp"
 
 namespace topology::operations {
 namespace {
@@ -97,37 +98,16 @@ bool needs_proof(const Operation& operation, const Server& member) {
   return term && term->needs_proof;
 }
 
-boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation, std::vector<Server*> servers,
-                                                                     const Server* successor) {
-  const auto* const terms = &operation.terms();
-  const auto term = !servers.empty() ? terms->find_restored(servers.front()->key()) : std::nullopt;
-  if (!term) {
-    co_return std::nullopt;
-  }
-  auto unread = servers;
-  std::erase_if(unread, [](const Server* each) { return each->is_read() || each->has_failed(); });
-  co_await operation.read_all(unread);
-  for (const auto* member : servers) {
-    const bool is_expected =
-        member->key() == term->writer || (member == successor && member->is_read() && !member->state.read_only);
-    const auto probe = terms->last_probe(member->key());
-    if (is_expected || (!member->is_read() && !probe)) {
-      continue;
-    }
-    const auto origin = member->is_read() ? member->state : recovery::observed_state(*probe);
-    const auto has_its_writes = [&](const Server* each) {
-      const auto since = transactions_of(*each).united(each->state.received).subtracted(term->holders.baseline);
-      return each->is_read() && !recovery::originating_on(origin, since).empty();
-    };
-    if (std::ranges::any_of(servers, has_its_writes)) {
-      co_return member->key();
-    }
-  }
-  co_return std::nullopt;
-}
-
 Done change_term(Operation& operation, const Server& member, recovery::TermEvent event) {
-  if (member.connect_options().model || !(recovery::concerns_writer(event) || needs_proof(operation, member))) {
+  const bool is_model = member.connect_options().model != nullptr;
+  // A failover of a model leaves the cluster's record alone, but has the same point of no return.
+  if (is_model && operation.journaled_term && operation.row == nullptr &&
+      std::holds_alternative<recovery::term::Open>(event)) {
+    JournaledTerms own(operation);
+    const auto stored = co_await own.change(member.key(), std::move(event));
+    co_return stored;
+  }
+  if (is_model || !(recovery::concerns_writer(event) || needs_proof(operation, member))) {
     co_return Result<void>();
   }
   if (const auto* const open = std::get_if<recovery::term::Open>(&event)) {
@@ -194,17 +174,27 @@ void note_result(const Operation& operation, const Server& server) {
 }
 
 boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica, const mysql::Change& change) {
-  const auto* const channel = discarded_relay_log(change, replica.state);
-  if (channel == nullptr || channel->mariadb_using_gtid != "No" || is_started(channel->io_thread)) {
+  const auto* const unapplied = discarded_relay_log(change, replica.state);
+  const auto* const channel = replica.state.channels.size() == 1 ? &replica.state.channels.front() : unapplied;
+  if (channel == nullptr || channel->mariadb_using_gtid != "No" || is_started(channel->io_thread) ||
+      !clears_relay_log(change, replica.state)) {
     co_return;
   }
   auto& source = operation.server(known_name(operation, channel->source));
   if (!is_writer(operation, source) || !needs_proof(operation, source)) {
     co_return;
   }
-  const auto read = co_await source.read();
-  if (read && !source.state.read_only) {
-    recovery::TermEvent event = recovery::term::Discard{replica.key(), recovery::logged_by(source.state)};
+  std::optional<TransactionSet> acknowledged;
+  if (unapplied != nullptr) {
+    const auto read = co_await source.read();
+    acknowledged = read && !source.state.read_only ? std::optional(recovery::logged_by(source.state)) : std::nullopt;
+  } else if (source.instance && !channel->read_coordinates.empty() &&
+             channel->read_coordinates == channel->exec_coordinates &&
+             operation.terms().is_interrupted(replica.key())) {
+    acknowledged = recovery::received_from(*source.instance, replica.state);
+  }
+  if (acknowledged) {
+    recovery::TermEvent event = recovery::term::Discard{replica.key(), std::move(*acknowledged)};
     [[maybe_unused]] const auto stored = co_await change_term(operation, source, std::move(event));
   }
 }

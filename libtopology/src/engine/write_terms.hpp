@@ -15,8 +15,6 @@ class WriteTerms {
 
   // Nothing until the cluster has been seen with a master, or one has been stored.
   [[nodiscard]] virtual std::optional<recovery::WriteTerm> find(const InstanceKey& member) const = 0;
-  // Nothing unless the record comes from a backup, and its writer has not been confirmed.
-  [[nodiscard]] virtual std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const = 0;
   // Returns when the resulting term is stored.
   // Errors: those of recovery::next(); Errc::busy if the store fails, after which the term may still be stored.
   [[nodiscard]] virtual operations::Done change(InstanceKey member, recovery::TermEvent event) = 0;
@@ -35,6 +33,8 @@ class WriteTerms {
   [[nodiscard]] virtual std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const = 0;
   // From the end of its time as a master.
   [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
+  // It starts with super_read_only whatever its role is, so no role must be persisted there.
+  [[nodiscard]] virtual bool is_guarded(const InstanceKey& server) const = 0;
   // Under any name of the server; null if it has never answered.
   [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
   [[nodiscard]] virtual std::optional<OutsideSource> outside_source(const InstanceKey& member) const = 0;
@@ -52,12 +52,6 @@ namespace operations {
 [[nodiscard]] bool is_writer(const Operation& operation, const Server& server);
 // See DurabilityRules.
 [[nodiscard]] bool needs_proof(const Operation& operation, const Server& member);
-// For resumed work. A journal from a backup may be older than a change of the master, and must then be neither finished
-// nor undone. Returns a member that has written since the restored term began, as far as `servers` show. The intended
-// `successor` does not count while it takes writes. Reads the servers only if the term has been restored.
-[[nodiscard]] boost::asio::awaitable<std::optional<InstanceKey>> find_later_writer(Operation& operation,
-                                                                                   std::vector<Server*> servers,
-                                                                                   const Server* successor);
 // A dry run stores nothing.
 [[nodiscard]] Done change_term(Operation& operation, const Server& member, recovery::TermEvent event);
 
@@ -69,7 +63,9 @@ namespace operations {
                                                       const std::vector<Server*>& replicas, std::uint32_t wait_count);
 
 // MariaDB shows no GTIDs of what it has received by file and position. Before the change deletes such a relay log,
-// the writer's log takes its place in the term. If that fails, a failover waits until the next review.
+// the writer's log takes its place in the term, or the replica's own transactions if it has applied all of it. A
+// relay log that orchestrator itself has begun anew would otherwise pass for a lost one. If that fails, a failover
+// waits until the next review.
 [[nodiscard]] boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica,
                                                            const mysql::Change& change);
 // Stores what the term must say before the change is made. The engine calls it before every change.

@@ -104,11 +104,10 @@ boost::asio::awaitable<Result<Events>> find_events_to_move(Operation& operation,
   if (!events && own->has_scheduled) {
     warnings.push_back(
         format("scheduled events of {} are not moved; that needs {}", master.key(), events.error().context));
-    if (master.state.version.is_mariadb()) {  // MySQL's super_read_only stops them
-      done = operation.refuse(Refusal::events,
-                              "the scheduled events of {} would go on writing there; moving them needs {}",
-                              master.key(), events.error().context);
-    }
+    // MySQL's super_read_only stops them.
+    done = operation.refuse(Refusal::events, "the scheduled events of {} would {}; moving them needs {}", master.key(),
+                            master.state.version.is_mariadb() ? "go on writing there" : "no longer run",
+                            events.error().context);
   }
   auto moved = events ? std::move(*events) : Events();
   if (const auto names = names_missing_in(other->events, moved); !names.empty() && master.state.event_scheduler) {

@@ -4,7 +4,6 @@
 #include <set>
 
 #include "core/error_numbers.hpp"
-#include "engine/write_terms.hpp"
 #include "operations/functions.hpp"
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
@@ -324,15 +323,7 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
   Result<void> done = refusal("{} of {} was interrupted", operation.request.operation, operation.request.instance);
   operation.ports.handle->is_committed = operation.takeover.has_value();  // a failover must wait for its record
   co_await operation.read_peers();
-  std::optional<InstanceKey> later_writer;
-  if (operation.row != nullptr && operation.row->kind == Kind::takeover) {
-    const auto* const candidate = operation.takeover ? &operation.server(operation.takeover->candidate) : nullptr;
-    auto servers = operation.known_servers();
-    later_writer = co_await find_later_writer(operation, std::move(servers), candidate);
-  }
-  if (later_writer) {
-    done = operation.yield_to(*later_writer);
-  } else if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
+  if (const auto is_ours = operation.yield_to_other_writer(); !is_ours) {
     done = is_ours;
   } else if (operation.takeover) {
     done = co_await resume_takeover(operation, operation.server(operation.request.instance));

@@ -14,6 +14,7 @@ target_sources(topology_supervisor PRIVATE
   holder_relay_logs.cpp
   holds.cpp
   indirect_replicas.cpp
+  imported_cluster.cpp
   intent.cpp
   interlocks.cpp
   interrupted_replicas.cpp
@@ -40,9 +41,12 @@ target_sources(topology_supervisor PRIVATE
   recovery_order.cpp
   recovery_pace.cpp
   repair_rules.cpp
+  restart_rules.cpp
+  restored_cluster.cpp
+  retired_replicas.cpp
   return_rules.cpp
   role_rules.cpp
   stalled_master.cpp
   step_remarks.cpp
   stream_replica.cpp)
-orchestrator_add_headers(topology supervisor supervisor/recommendations.hpp)
+orchestrator_add_headers(topology supervisor supervisor/imported_cluster.hpp supervisor/recommendations.hpp)

@@ -3,7 +3,6 @@
 
 #include "core/format.hpp"
 #include "policy/overdue_probe.hpp"
-#include "policy/read_only_masters.hpp"
 #include "recovery/assessment.hpp"
 #include "topology/problems.hpp"
 #include "topology/recovery/rejoin.hpp"
@@ -23,21 +22,7 @@ bool has_no_replica_left(const Node& old, const Node& successor, const Topology&
   return old.replicas.empty() || (std::ranges::none_of(old.replicas, answers) && has_continued(successor, old));
 }
 
-// A restored term may name a master that has been replaced since and was never fenced. It can complete no commit, and
-// another member has all of its transactions and commits with a semi-sync replica. If each has transactions that the
-// other lacks, nothing shows which were acknowledged, and an operator chooses.
-const Node* working_successor_of(const Node& master, const ClusterRecord& record, const FleetView& view) {
-  const auto& role = master.instance()->semi_sync;
-  if (!record.holders.is_restored || !role.master_status || role.master_clients > 0) {
-    return nullptr;
-  }
-  const auto unseen = unseen_successor_of(master, record, *view.topology);
-  const auto* const node = unseen ? view.current_probe(unseen->key) : nullptr;
-  const auto acknowledges = [&](NodeIndex index) { return recovery::is_acknowledging(view.topology->node(index)); };
-  const bool commits = node != nullptr && !node->instance()->read_only && !node->instance()->is_replica() &&
-                       node->instance()->semi_sync.master_status && std::ranges::any_of(node->replicas, acknowledges);
-  return commits && has_continued(*node, master) ? node : nullptr;
-}
+}  // namespace
 
 // No recovery has this uid, so the server is treated like one whose recovery has been purged.
 DeposedMaster deposed_unseen(const Node& old, const Node& successor, const ClusterId& cluster, const FleetView& view) {
@@ -54,8 +39,6 @@ DeposedMaster deposed_unseen(const Node& old, const Node& successor, const Clust
   }
   return deposed;
 }
-
-}  // namespace
 
 MemberNote& file_note(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster) {
   auto& note = notes[server];
@@ -162,10 +145,6 @@ std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node&
   const auto& record = view.record_of(cluster.id);
   std::vector<DeposedMaster> masters;
   if (record.last_writer() != master.key() || record.members.size() <= cluster.members.size()) {
-    return masters;
-  }
-  if (const auto* const successor = working_successor_of(master, record, view)) {
-    masters.push_back(deposed_unseen(master, *successor, cluster.id, view));
     return masters;
   }
   for (const auto& key : record.members) {

@@ -33,4 +33,8 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
 [[nodiscard]] std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node& master,
                                                            const FleetView& view);
 
+// The entry of the fence list for a master that was replaced without a recovery.
+[[nodiscard]] DeposedMaster deposed_unseen(const Node& old, const Node& successor, const ClusterId& cluster,
+                                           const FleetView& view);
+
 }  // namespace topology::supervisor

@@ -41,8 +41,8 @@ bool Attempts::must_queue(const Repair& repair, const ClusterId& cluster) const 
 }
 
 bool Attempts::is_due(const Repair& repair, const ClusterState& state) {
-  if (!repair.is_planned() || repair.activity == Activity::fence ||
-      hold_on(repair, state)) {  // a fence has its own path
+  const bool is_for_fence_list = repair.activity == Activity::fence && repair.operation;
+  if (!repair.is_planned() || is_for_fence_list || hold_on(repair, state)) {
     return false;
   }
   const auto [entry, is_new] = histories_.try_emplace(subject_of(repair));

@@ -34,13 +34,14 @@ BOOST_DESCRIBE_STRUCT(MemberNote, (),
 BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
 BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
+BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
                        interrupted, limits_timeout, master_address, departed, restoration, source, undeclared_sources,
-                       is_closed_by_hand, log_starts, stream))
+                       is_closed_by_hand, log_starts, stream, second_writers, starts))
 
 namespace {
 
@@ -51,7 +52,7 @@ enum class Process { same, restarted };
 // The start times of a crash loop are too close to tell apart, so a server that has just started counts as restarted.
 Process follow_start(std::chrono::sys_seconds& started, const Node& node) {
   const auto& server = *node.instance();
-  const auto now = start_of(server, node.observation->check.last_seen);
+  const auto now = topology::start_of(server, node.observation->check.last_seen);
   const bool is_same = is_same_start(now, started);
   started = is_same ? started : now;
   return is_same && server.uptime > 2 * start_tolerance ? Process::same : Process::restarted;
@@ -93,7 +94,11 @@ void follow_replicas(ClusterRecord& record, const Topology& topology, const Node
 }  // namespace
 
 Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
-  auto changed = recovery::next(term(), event);
+  auto before = term();
+  if (is_unconfirmed() && std::holds_alternative<recovery::term::Open>(event)) {  // an operator's choice
+    before.holders = {.baseline = holders.baseline};
+  }
+  auto changed = recovery::next(std::move(before), event);
   if (!changed) {
     return changed.error();
   }
@@ -114,6 +119,11 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
 bool ClusterRecord::observe(const recovery::TermEvent& event) {
   const auto before = holders;
   return change_term(event) && holders != before;
+}
+
+MemberStart ClusterRecord::start_of(const InstanceKey& server) const {
+  const auto found = std::ranges::find(starts, server, &MemberStart::server);
+  return found == starts.end() ? MemberStart{server} : *found;
 }
 
 bool ClusterRecord::end_interruption(const InstanceKey& replica) {
@@ -142,10 +152,9 @@ const Node* serving_master(const Topology& topology, const Cluster& cluster) {
 }
 
 // The successor of a journal that an earlier release has begun may have no write term.
-// A takeover whose journal was in a backup may have been followed by other changes of the master.
 ClusterRecord with_successor(ClusterRecord record, const InstanceKey& successor) {
   if (record.last_writer() != successor) {
-    record.holders = {.is_restored = record.holders.is_restored};
+    record.holders = {};
   }
   record.successor = successor;
   return record;
@@ -185,7 +194,6 @@ ClusterRecord updated(ClusterRecord record, const Topology& topology, const Node
   if (std::exchange(record.successor, std::nullopt)) {  // an operator has chosen another master
     record.holders = {};
   }
-  record.holders.is_restored = record.holders.is_restored && record.needs_proof();  // a term needs a review for that
   follow_value(record.wait_count, role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0, process);
   for (const auto& note : record.notes) {
     record.wait_count.wanted =
@@ -278,7 +286,7 @@ Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::st
   }
   // Any member may have replaced the recorded master since the backup.
   record->holders.is_restored = record->names_writer() && !record->is_standby();
-  if (record->needs_proof()) {
+  if (record->rules().manages_semi_sync) {
     // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
     record->started = {};
     for (auto& replica : record->replicas) {

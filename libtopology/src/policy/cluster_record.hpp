@@ -63,6 +63,15 @@ struct Stream {
   friend bool operator==(const Stream&, const Stream&) = default;
 };
 
+// What a restart does to a member's read_only; see RestartGuard.
+struct MemberStart {
+  InstanceKey server{};
+  std::optional<bool> is_read_only{};  // by its own configuration; nothing if the server does not tell
+  bool is_guarded = false;             // orchestrator has persisted super_read_only there, or is about to
+
+  friend bool operator==(const MemberStart&, const MemberStart&) = default;
+};
+
 struct ClusterRecord {
   InstanceKey master{};
   Time since{};                        // when it was first seen as the master
@@ -93,6 +102,8 @@ struct ClusterRecord {
   bool is_closed_by_hand = false;  // an operator has made the master read-only beside an undeclared source
   std::vector<LogStart> log_starts{};
   Stream stream{};
+  std::vector<InstanceKey> second_writers{};  // by --allow second-writer, until they are read-only again
+  std::vector<MemberStart> starts{};
 
   [[nodiscard]] bool is_standby() const noexcept { return source && source->is_standby; }
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
@@ -107,6 +118,8 @@ struct ClusterRecord {
 
   // False until the cluster has been seen with a master. From then on, last_writer() outranks the topology.
   [[nodiscard]] bool names_writer() const noexcept { return last_writer().is_valid(); }
+  // See policy/restored_cluster.hpp.
+  [[nodiscard]] bool is_unconfirmed() const noexcept { return holders.is_restored; }
   [[nodiscard]] DurabilityRules rules() const noexcept { return rules_of(durability); }
   [[nodiscard]] bool needs_proof() const noexcept { return rules().needs_proof && names_writer(); }
   // The write term is stored in the fields that earlier releases read.
@@ -115,6 +128,13 @@ struct ClusterRecord {
   [[nodiscard]] Result<void> change_term(const recovery::TermEvent& event);
   // For an event that cannot be refused. Returns whether the term has changed.
   bool observe(const recovery::TermEvent& event);
+
+  // An empty one if nothing is on record.
+  [[nodiscard]] MemberStart start_of(const InstanceKey& server) const;
+  // The semi-sync settings that the servers had before any declaration ask for the proof of `wait`.
+  [[nodiscard]] bool waits_endlessly() const noexcept {
+    return wait_count.wanted > 0 && std::chrono::milliseconds(timeout_ms.wanted) >= shortest_endless_timeout;
+  }
 
   // Returns whether the replica was in `interrupted`.
   bool end_interruption(const InstanceKey& replica);
@@ -129,7 +149,7 @@ struct ClusterRecord {
     return rules().manages_semi_sync || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
   }
   [[nodiscard]] bool is_worth_storing() const noexcept {
-    return has_settings() || successor || members.size() > 1 || !notes.empty() || source;
+    return has_settings() || successor || members.size() > 1 || !notes.empty() || source || !starts.empty();
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

@@ -6,6 +6,7 @@
 #include "core/format.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
+#include "policy/restored_cluster.hpp"
 
 namespace topology::supervisor {
 
@@ -18,11 +19,11 @@ constexpr auto hold_table = [] {
   // clang-format off
   return std::to_array<HoldRule>({
       //                 switch pause  downtime maintenance drain
-      {fence,            true,  false, none,    none,       none,   "Make an old master read-only"},
+      {fence,            false, false, none,    none,       none,   "Make an old master read-only, or a replica that has restarted writable"},
       {recovery,         true,  true,  server,  server,     none,   "Replace a failed server, or make a master writable"},
       {receiver_test,    true,  true,  none,    server,     none,   "Restart a receiver to test a silent master"},
       {reconnection,     false, false, none,    server,     none,   "Restart a receiver that waits to retry, when its master is back or commits without it"},
-      {quarantine,       true,  false, none,    server,     none,   "Isolate an old master: detach a diverged co-master or turn off its semi-sync, and under `wait` stop the semi-sync replicas of an unfenced one. Remove the outside channel of a replica."},
+      {quarantine,       true,  false, none,    server,     none,   "Isolate an old master: detach a diverged co-master or turn off its semi-sync, and stop the semi-sync replicas of an unfenced one. Remove the outside channel of a replica."},
       {essential_repair, false, false, none,    none,       none,   "Under `wait`, restore a semi-sync replica's role, or let a master write alone"},
       {completion,       true,  true,  server,  server,     server, "Complete what an interrupted recovery or operation has left, or give the master its outside channel"},
       {release,          true,  true,  master,  both,       none,   "Release commits that wait for semi-sync: restart a replica's receiver, or end a dead replica's connection. Raise `max_connections` meanwhile."},
@@ -75,6 +76,9 @@ std::optional<Hold> hold_on(Activity activity, const InstanceKey& server, const 
   const auto& rule = hold_rule(activity);
   if (intent.observes_only) {
     return Hold{Hold::Kind::observe_only, std::string(observe_only_reason)};
+  }
+  if (intent.is_unconfirmed) {
+    return Hold{Hold::Kind::restore, std::string(unconfirmed_reason), conditional({"set-writeable", intent.master})};
   }
   if (auto hold = hold_of_server(rule, HoldRule::Scope::server, server, intent)) {
     return hold;

@@ -50,7 +50,7 @@ inline constexpr std::string_view observe_only_reason = "ObserveOnly is set, so 
 // Whether the hold is about one server, whose faults its operator then expects.
 [[nodiscard]] inline bool is_on_server(const std::optional<Hold>& hold) noexcept {
   return hold && hold->kind != Hold::Kind::global_switch && hold->kind != Hold::Kind::pause &&
-         hold->kind != Hold::Kind::observe_only;
+         hold->kind != Hold::Kind::observe_only && hold->kind != Hold::Kind::restore;
 }
 
 }  // namespace topology::supervisor

@@ -1,6 +1,8 @@
 // A cluster's own setting overrides the general one.
 #include "policy/intent.hpp"
 
+#include "policy/restored_cluster.hpp"
+
 namespace topology::supervisor {
 
 Intent intent_of(const Cluster& cluster, const FleetView& view, const SupervisorPolicy& policy) {
@@ -17,7 +19,8 @@ Intent intent_of(const Cluster& cluster, const FleetView& view, const Supervisor
       .rejoins = own.auto_rejoin_deposed_master.value_or(policy.auto_rejoin_deposed_master),
       .rebuilds = !policy.operations.save_directory.empty() && (policy.rebuilds(cluster) || policy.rewinds(cluster)),
       .rewinds_only = !policy.rebuilds(cluster),
-      .observes_only = policy.observes_only};
+      .observes_only = policy.observes_only,
+      .is_unconfirmed = unconfirmed_record(cluster.id, view) != nullptr};
 }
 
 Intent intent_at(const InstanceKey& server, const FleetView& view, const SupervisorPolicy& policy) {

@@ -19,6 +19,7 @@ struct Intent {
   bool rebuilds = false;
   bool rewinds_only = false;  // an automatic rebuild makes no copy
   bool observes_only = false;
+  bool is_unconfirmed = false;  // see policy/restored_cluster.hpp
 };
 
 // Both are pure. The policy includes `protect` and `pause`; see follow_operators().

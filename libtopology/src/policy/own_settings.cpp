@@ -106,7 +106,7 @@ ClusterSettings settings_at(const InstanceKey& server, const Topology& topology,
 
 recovery::ChoicePolicy choice_with(const ClusterSettings& own, const SupervisorPolicy& policy) {
   auto choice = policy.choice;
-  choice.acceptable_loss = own.acceptable_loss.value_or(choice.acceptable_loss);
+  choice.acceptable_loss = own.acceptable_loss ? own.acceptable_loss : choice.acceptable_loss;
   choice.prevent_cross_data_center = own.prevent_cross_data_center.value_or(choice.prevent_cross_data_center);
   choice.prevent_cross_region = own.prevent_cross_region.value_or(choice.prevent_cross_region);
   choice.fail_on_lag = own.fail_on_lag ? *own.fail_on_lag : choice.fail_on_lag;

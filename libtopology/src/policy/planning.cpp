@@ -21,16 +21,6 @@ using recovery::Verdict;
 
 namespace {
 
-void add_observed_states(const Topology& topology, std::vector<Contender>& contenders) {
-  for (auto& contender : contenders) {
-    contender.state = observed_state(*contender.instance);
-    const auto index = topology.find(contender.instance->key);
-    if (index && !topology.node(*index).observation->check.last_check_valid) {
-      contender.trouble = why_silent(topology.node(*index).observation->check);
-    }
-  }
-}
-
 // Servers are probed one after the other while clients write, so that replicas seem to differ that a failure would find
 // level.
 // One that does not receive stays where it is, and the limit of loss applies to it.
@@ -80,6 +70,16 @@ Choice new_sources(const recovery::IntermediateMasterFailure& failure) {
 
 }  // namespace
 
+void add_observed_states(const Topology& topology, std::vector<Contender>& contenders) {
+  for (auto& contender : contenders) {
+    contender.state = observed_state(*contender.instance);
+    const auto index = topology.find(contender.instance->key);
+    if (index && !topology.node(*index).observation->check.last_check_valid) {
+      contender.trouble = why_silent(topology.node(*index).observation->check);
+    }
+  }
+}
+
 std::string why_silent(const CheckStatus& check) {
   return check.error.empty() ? "it has not been reached yet" : "it does not answer: " + check.error;
 }
@@ -96,6 +96,9 @@ recovery::MasterFailure ordered_master_failure(const FleetView& view, const Fail
                                          : settings_of(details.finding.cluster.id, topology, details.settings),
                                details.settings);
   failure.policy.other_co_master = std::move(other_co_master);
+  if (view.record_of(details.finding.cluster.id).is_standby()) {  // the successor fetches the rest from the source
+    failure.policy.acceptable_loss = failure.policy.acceptable_loss.value_or(recovery::default_acceptable_loss);
+  }
   failure.policy.requested = order.candidate;
   failure.policy.accept_any_loss = order.accept_data_loss;
   failure.policy.force = order.force;

@@ -26,4 +26,7 @@ namespace topology::supervisor {
 [[nodiscard]] recovery::Choice planned_choice(const FleetView& view, const FailureDetails& details,
                                               const RecoveryOrder& order);
 
+// Gives each server the state of its last probe.
+void add_observed_states(const Topology& topology, std::vector<recovery::Contender>& contenders);
+
 }  // namespace topology::supervisor

@@ -66,14 +66,12 @@ std::optional<cluster::UnseenSuccessor> unseen_successor_of(const Node& master, 
     return std::nullopt;
   }
   const bool is_writer = record.last_writer() == master.key();
-  const bool is_restored = is_writer && record.holders.is_restored;
   const bool is_former_master = !is_writer && record.needs_proof() && record.find_replica(master.key()) == nullptr;
-  if (master.instance()->read_only
-          ? !is_writer
-          : !(is_restored || is_former_master) || std::ranges::any_of(master.replicas, acknowledges)) {
+  if (master.instance()->read_only ? !is_writer && !record.is_unconfirmed()
+                                   : !is_former_master || std::ranges::any_of(master.replicas, acknowledges)) {
     return std::nullopt;
   }
-  if (is_restored) {
+  if (record.is_unconfirmed()) {
     suspects.insert(suspects.end(), record.members.begin(), record.members.end());
   } else if (is_former_master) {
     suspects = {record.last_writer()};

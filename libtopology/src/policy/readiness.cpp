@@ -19,8 +19,10 @@
 #include "policy/readiness_inputs.hpp"
 #include "policy/readiness_path.hpp"
 #include "policy/readiness_rules.hpp"
+#include "policy/retired_replicas.hpp"
 #include "policy/scenario.hpp"
 #include "recovery/following.hpp"
+#include "recovery/known_commits.hpp"
 #include "recovery/master_history.hpp"
 #include "safety/rules.hpp"
 #include "safety/server_ids.hpp"
@@ -73,6 +75,7 @@ class Assessment {
   }
 
   ClusterReadiness run() {
+    result_.durability = facts_.policy.durability(cluster_);
     if (!master_.group_secondaries.empty()) {
       return std::move(result_);  // MySQL itself replaces the primary of a replication group
     }
@@ -97,6 +100,8 @@ class Assessment {
       add(rehearsal_point(master_.key(), facts_.view.note_on(master_.key())));
     }
     add_repairs();
+    std::ranges::move(retired_replica_points(facts_.view.record_of(cluster_.id), facts_.view),
+                      std::back_inserter(result_.points));
     add_change_of_master();
     if (!can_replace(death_) && result_.is_ready()) {
       add(Severity::prevents, Kind::no_candidate, master_.key(),
@@ -246,6 +251,35 @@ class Assessment {
     }
   }
 
+  // The probes of the replicas count as they are, however level their receivers seem.
+  void add_known_loss(const FailureDetails& details) {
+    auto failure = ordered_master_failure(facts_.view, details, RecoveryOrder());
+    if (!keeps_known_commits(failure.lost, failure.policy) || !facts_.pings) {
+      return;
+    }
+    add_observed_states(topology_, failure.replicas);
+    failure.lost.pings = facts_.pings(master_.key());
+    add(judge_known_commits(failure.lost, failure.replicas, topology_));
+  }
+
+  // The narrowest command that would find a successor for a master that is down.
+  [[nodiscard]] std::optional<Action> find_override(recovery::MasterFailure failure) const {
+    if (master_.observation->check.last_check_valid) {
+      return std::nullopt;
+    }
+    for (const bool accepts_loss : {false, true}) {
+      for (const auto& allow : {std::vector<std::string>(), std::vector{std::string(info(Refusal::place).name)}}) {
+        failure.policy.allow = allow;
+        failure.policy.accept_any_loss = accepts_loss;
+        if (choose_successor(failure.lost, failure.replicas, failure.policy).successor) {
+          return Action{
+              .operation = "recover", .instance = master_.key(), .allow = allow, .accept_data_loss = accepts_loss};
+        }
+      }
+    }
+    return std::nullopt;
+  }
+
   [[nodiscard]] Choice choose() {
     const FailureDetails details{death_, facts_.policy, std::nullopt};
     auto failure = observed_master_failure(facts_.view, details, RecoveryOrder());
@@ -265,9 +299,15 @@ class Assessment {
         contender.veto = "it accepts no new login: " + refused->error;
       }
     }
+    failure.policy.acceptable_loss = failure.policy.acceptable_loss.value_or(recovery::default_acceptable_loss);
     const bool needs_proof = std::exchange(failure.lost.rules.needs_proof, false);
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
     failure.lost.rules.needs_proof = needs_proof;  // a missing proof is a point of its own
+    if (choice.successor) {
+      add_known_loss(details);
+    } else {
+      override_ = find_override(failure);
+    }
     const auto ping = facts_.last_ping ? facts_.last_ping(master_.key()) : std::nullopt;
     std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes, ping),
                       std::back_inserter(result_.points));
@@ -346,6 +386,10 @@ class Assessment {
                                           [](const auto& each) { return each.verdict == Verdict::excluded; });
     add(Severity::prevents, Kind::no_candidate, master_.key(),
         all_excluded ? "no replica can take its place" : "no replica can take its place: " + choice_.refusal);
+    if (auto& point = result_.points.back(); override_) {
+      point.remedy = "start it; if it is gone for good, run: ";
+      point = with_action(std::move(point), *override_);
+    }
   }
 
   // Null for the master, and for who would not take part in a recovery.
@@ -400,9 +444,12 @@ class Assessment {
                                .failover_time = time_to_replace_silent_master + patience,
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
-                               .needs_proof = rules_of(facts_.policy.durability(cluster_)).needs_proof,
+                               .needs_proof = rules_of(result_.durability).needs_proof,
                                .now = facts_.view.now,
-                               .if_not_rewound = if_not_rewound_});
+                               .if_not_rewound = if_not_rewound_,
+                               .starts_read_only = facts_.view.record_of(cluster_.id).start_of(node.key()).is_read_only,
+                               .is_prepared = rules_of(result_.durability).manages_semi_sync ||
+                                              !result_.cluster.has_automated_master_recovery});
     }
     const auto lost = std::ranges::find(choice_.cannot_follow, node.key(), &recovery::InstanceVerdict::key);
     if (!is_downtimed && choice_.successor && lost != choice_.cannot_follow.end() &&
@@ -442,6 +489,10 @@ class Assessment {
     add(unstable_filters(cluster_, candidates, facts_.policy));
     add(mixed_accounts(cluster_, topology_, facts_.policy));
     add(missing_account(master_, candidates, facts_.policy));
+    if (result_.cluster.has_automated_master_recovery && !rules_of(result_.durability).manages_semi_sync &&
+        !candidates.empty() && !master_.instance()->read_only && !waits_indefinitely(master_.instance()->semi_sync)) {
+      add(missing_durability(*master_.instance(), facts_.policy));
+    }
   }
 
   void add_repairs() {
@@ -483,6 +534,7 @@ class Assessment {
   std::optional<Severity> if_not_rewound_;
   Finding death_;
   Choice choice_;
+  std::optional<Action> override_;  // if there is no successor
   std::vector<InstanceKey> marker_followers_;
   ClusterReadiness result_;
 };

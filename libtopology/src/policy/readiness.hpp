@@ -43,6 +43,7 @@ struct ReadinessFacts {
   ProgramReadiness program{};
   std::vector<ClusterId> blocked_moves{};  // where a recent recovery blocks that of an intermediate master
   std::function<std::optional<MasterLastSeen>(const InstanceKey&)> last_ping{};  // may be empty
+  std::function<MasterPings(const InstanceKey&)> pings{};                        // likewise
 
   // Null if a recovery could log in to the server.
   [[nodiscard]] const RefusedLogin* refused_login(const InstanceKey& server) const;

@@ -11,6 +11,8 @@
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
+#include "recovery/known_commits.hpp"
+#include "recovery/transactions.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
 
@@ -184,6 +186,28 @@ std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::Maste
                                        const std::optional<MasterLastSeen>& last_ping) {
   return master.instance() == nullptr ? std::vector<ReadinessPoint>()
                                       : DataPoints(master, failure, choice, notes, last_ping).run();
+}
+
+std::optional<ReadinessPoint> judge_known_commits(const recovery::LostMaster& lost,
+                                                  std::span<const recovery::Contender> replicas,
+                                                  const Topology& topology) {
+  const auto check_of = [&](const InstanceKey& key) { return topology.node(*topology.find(key)).observation->check; };
+  const bool answers = check_of(lost.key).last_check_valid;
+  std::optional<std::uint64_t> least;
+  for (const auto* const replica : recovery::readable_among(replicas)) {
+    const auto probed_at = check_of(replica->instance->key).last_attempted;
+    const auto known = lost.pings.answered.empty() && answers ? TransactionSet() : known_commits(lost, probed_at);
+    const auto missing = recovery::count_missing(known, replica->state.received.united(replica->state.executed));
+    least = std::min(missing, least.value_or(missing));
+  }
+  if (least.value_or(0) == 0) {
+    return std::nullopt;
+  }
+  return ReadinessPoint{ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::durability, lost.key,
+                        format("a failover needs --accept-data-loss, because no replica has received its last {}",
+                               recovery::count_of(*least, "commit")),
+                        answers ? "let a replica receive from it; check the network and the replicas' receivers"
+                                : "start the servers that are down"};
 }
 
 }  // namespace topology::supervisor

@@ -17,4 +17,10 @@ namespace topology::supervisor {
                                                      const recovery::Choice& choice, const MemberNotes& notes,
                                                      const std::optional<MasterLastSeen>& last_ping = std::nullopt);
 
+// The point for commits that the master is known to have made, and that no replica has received. Each replica is
+// compared with the master's pings from before its own probe. Pure.
+[[nodiscard]] std::optional<ReadinessPoint> judge_known_commits(const recovery::LostMaster& lost,
+                                                                std::span<const recovery::Contender> replicas,
+                                                                const Topology& topology);
+
 }  // namespace topology::supervisor

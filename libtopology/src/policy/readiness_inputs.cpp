@@ -6,6 +6,7 @@
 
 #include "core/format.hpp"
 #include "policy/obstacles.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::supervisor {
 
@@ -91,15 +92,33 @@ std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster, const std
   return std::nullopt;
 }
 
+ReadinessPoint missing_durability(const Instance& master, const SupervisorPolicy& policy) {
+  const auto cost =
+      master.semi_sync.master_enabled
+          ? format(
+                "after {} ms without a replica it commits alone, and a failover then loses what it commits while "
+                "it is cut off",
+                master.semi_sync.master_timeout.count())
+          : "replication is asynchronous, so a failover loses the commits of the last second, and all that it commits "
+            "while it is cut off";
+  const auto& file = policy.configuration_file;
+  return ReadinessPoint{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::undeclared, master.key,
+                        "no Durability is declared: " + cost,
+                        format("orchestrator setup {}{} --apply", shell_word(master.key.to_string()),
+                               file.empty() ? "" : " --config " + shell_word(file))};
+}
+
 std::optional<ReadinessPoint> missing_account(const Node& master, const std::vector<const Node*>& candidates,
                                               const SupervisorPolicy& policy) {
   const auto shows_account = [](const Node* each) { return each->instance()->replication_credentials_available; };
+  // A failover removes the successor's channel, and its account with it.
+  const bool is_sole_replica = master.replicas.size() == 1 && !candidates.empty();
   recovery::RejoinOptions own;
   own.replication_account = policy.operations.replication_account;
   own.credentials_query = policy.operations.credentials_query;
   policy.operations.choose_account(master.key(), own);
   if (own.has_account() || master.instance()->has_replication_credentials ||
-      std::ranges::all_of(candidates, shows_account)) {
+      (std::ranges::all_of(candidates, shows_account) && !is_sole_replica)) {
     return std::nullopt;
   }
   return ReadinessPoint{

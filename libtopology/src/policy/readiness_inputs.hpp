@@ -25,4 +25,7 @@ namespace topology::supervisor {
                                                             const std::vector<const Node*>& candidates,
                                                             const SupervisorPolicy& policy);
 
+// What a failover of a cluster without a durability would cost, and the command that declares one.
+[[nodiscard]] ReadinessPoint missing_durability(const Instance& master, const SupervisorPolicy& policy);
+
 }  // namespace topology::supervisor

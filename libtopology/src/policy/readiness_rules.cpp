@@ -119,7 +119,12 @@ std::optional<Point> no_gtid(const JudgedServer& server) {
 }
 
 std::optional<Point> read_only(const JudgedServer& server) {
-  if (server.settings == nullptr || server.settings->read_only_after_restart == true) {
+  if (server.settings == nullptr) {
+    return std::nullopt;
+  }
+  const auto& told = server.settings->read_only_after_restart;
+  const auto starts_read_only = told ? told : server.starts_read_only;
+  if (starts_read_only == true) {
     return std::nullopt;
   }
   if (server.settings->is_read_only_persisted) {
@@ -130,11 +135,18 @@ std::optional<Point> read_only(const JudgedServer& server) {
   }
   constexpr auto remedy = "add read_only=ON to its option file";
   const ServerSetting setting{"read_only", "ON", Effect::at_next_start};
-  if (server.settings->read_only_after_restart == false) {
-    return point(Severity::weakens, Kind::read_only,
-                 "read_only is not in its option file, so it takes writes after a restart, also when another server "
-                 "has become the master",
-                 remedy, setting);
+  if (starts_read_only == false) {
+    return point(
+        Severity::weakens, Kind::read_only,
+        "read_only was not in its option file at its start; without that line it takes writes after a restart, "
+        "also when another server has become the master",
+        remedy, setting);
+  }
+  if (server.is_master() && !server.is_prepared) {
+    return point(Severity::unknown, Kind::read_only,
+                 "it does not tell whether its option file has read_only; without that line it takes writes after a "
+                 "restart, also when another server has become the master",
+                 format("look there, and {} if that is missing", remedy), setting);
   }
   // A master that a statement has opened was read-only before, as a rule by its option file. MySQL 5.7 never tells
   // where a value came from.

@@ -25,6 +25,8 @@ struct JudgedServer {
   SystemTime now{};
   // What it means when it cannot be rewound; nothing unless its cluster allows automatic rebuilds.
   std::optional<ReadinessPoint::Severity> if_not_rewound{};
+  std::optional<bool> starts_read_only{};  // as the server told before a statement hid that
+  bool is_prepared = true;                 // its cluster has a durability, so setup has named the option lines
 
   [[nodiscard]] bool is_master() const noexcept { return &instance == &master; }
 };

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "core/format.hpp"
+#include "core/server_start.hpp"
 #include "detection/receiver_restart.hpp"
 #include "recovery/assessment.hpp"
 #include "topology/remedy.hpp"
@@ -269,22 +270,28 @@ class RepairRules {
 
   void writable_replica(const Node& node) {
     const auto& instance = *node.instance();
-    if (instance.read_only || node.is_co_master || node.in_cycle || !instance.group.name.empty()) {
+    const bool has_restarted = state_.intent.recovers_master && instance.uptime < std::chrono::minutes(1) &&
+                               instance.started > state_.record.since + start_tolerance;
+    if (instance.read_only || !instance.group.name.empty() || instance.is_galera_node ||
+        instance.version.is_binlog_server() || (node.is_co_master ? !has_restarted : node.in_cycle)) {
       return;
     }
+    const bool is_allowed = std::ranges::count(state_.record.second_writers, node.key()) > 0;
     const auto access =
         policy_.operations.use_super_read_only ? mysql::WriteAccess::super_read_only : mysql::WriteAccess::read_only;
     auto& repair = add(Kind::writable_replica, node,
                        "it is a replica and read_only is off, so a client could write errant transactions",
-                       state_.intent.repairs_drift);
-    repair.delay = drift_delay;
-    // One whose replication is stopped may be being promoted by hand.
-    repair.changes = [seen = *instance.primary_channel(), access](const ServerState& state) {
+                       (state_.intent.repairs_drift || state_.intent.recovers_master) && !is_allowed);
+    repair.delay = has_restarted ? std::chrono::seconds(0) : drift_delay;
+    repair.activity = has_restarted && !is_allowed ? Activity::fence : Activity::repair;
+    // Unless it has restarted, one whose replication is stopped may be being promoted by hand.
+    repair.changes = [seen = *instance.primary_channel(), access, has_restarted](const ServerState& state) {
       const auto* const channel = state.channel(seen.name);
-      const bool is_replica = channel != nullptr && channel->source == seen.source && channel->is_replicating();
+      const bool is_replica =
+          channel != nullptr && channel->source == seen.source && (channel->is_replicating() || has_restarted);
       return is_replica && !state.read_only ? Changes{mysql::SetWriteAccess{access}} : Changes();
     };
-    if (!instance.primary_channel()->is_replicating()) {
+    if (!instance.primary_channel()->is_replicating() && !has_restarted) {
       repair.changes = nullptr;
       repair.point = point_with_command(repair.point.kind, node.key(), repair.point.problem, "set-read-only");
     }

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/format.hpp"
 #include "following.hpp"
 #include "ranking.hpp"
 #include "recovery/durability_proof.hpp"
+#include "recovery/known_commits.hpp"
 #include "selection.hpp"
 #include "transactions.hpp"
 
@@ -53,14 +55,27 @@ std::string refuse_all(const Candidates& candidates, const LostMaster& lost, con
 }
 
 // "" when what would be lost is within the limit.
-std::string refuse_loss(const Choice& choice, const InstanceKey& successor, const LostMaster& lost,
+std::string refuse_loss(const Choice& choice, const Selection& selection, const LostMaster& lost,
                         const ChoicePolicy& policy) {
-  if (policy.accept_any_loss || choice.missing_count <= policy.acceptable_loss) {
+  const auto& successor = selection.successor->key();
+  const auto limit = policy.acceptable_loss.value_or(default_acceptable_loss);
+  if (!policy.accept_any_loss && choice.missing_count > limit) {
+    return format(
+        "{} lacks {} ({}) that {} had, and at most {} may be lost; --accept-data-loss promotes it all the same",
+        successor, count_of(choice.missing_count, "transaction"), brief(choice.missing), lost.key, limit);
+  }
+  if (choice.missing_count == 0 || !keeps_known_commits(lost, policy)) {
     return "";
   }
-  return successor.to_string() + " lacks " + count_of(choice.missing_count, "transaction") + " (" +
-         brief(choice.missing) + ") that " + lost.key.to_string() + " had, and at most " +
-         std::to_string(policy.acceptable_loss) + " may be lost; --accept-data-loss promotes it all the same";
+  const auto known = known_commits(lost);
+  const auto has = selection.result.united(selection.successor->contender->state.executed);
+  return has.contains(known)
+             ? ""
+             : format(
+                   "the failover waits: {} lacks {} ({}) that {} had committed; start that server, or use "
+                   "--accept-data-loss",
+                   successor, count_of(count_missing(known, has), "transaction"), brief(known.subtracted(has)),
+                   lost.key);
 }
 
 class Verdicts {
@@ -134,7 +149,7 @@ Choice choose_successor(const LostMaster& lost, std::span<const Contender> conte
   if (selection.successor != nullptr) {
     choice.missing = candidates.seen.subtracted(selection.result);
     choice.missing_count = count_missing(candidates.seen, selection.result);
-    choice.refusal = refuse_loss(choice, selection.successor->key(), lost, policy);
+    choice.refusal = refuse_loss(choice, selection, lost, policy);
   }
   if (choice.refusal.empty() && lost.rules.needs_proof && !policy.accept_any_loss) {
     const auto doubt = doubt_about_durability(lost, contenders, *selection.successor->contender, selection.result);

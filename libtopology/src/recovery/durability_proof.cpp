@@ -223,7 +223,7 @@ void note_shutdown(CommitHolders& holders, const MasterLastSeen& ping, SystemTim
 
 std::string doubt_about_semi_sync(const LostMaster& lost) {
   if (lost.holders.is_restored) {
-    return format("{} has not been seen to take writes since orchestrator's state was restored", lost.key);
+    return format("{} has not been confirmed as the master since orchestrator's state was restored", lost.key);
   }
   if (lost.holders.released_at_shutdown) {
     return format("{} was shut down while no replica acknowledged, which releases its waiting commits", lost.key);

@@ -8,7 +8,7 @@ namespace topology {
 BOOST_DESCRIBE_STRUCT(ReplicaProcess, (), (key, started))
 BOOST_DESCRIBE_STRUCT(CommitHolders, (),
                       (wait_count, baseline, replicas, in_baseline, bypass_count, released_at_shutdown, sealed,
-                       is_restored))
+                       is_restored, may_reconnect))
 }  // namespace topology
 
 namespace topology::recovery {

@@ -46,15 +46,16 @@ class Transition {
     // A crashed writer's log may end in commits that were never acknowledged, so its baseline rises only when needed.
     const auto bypasses = open.role.bypass_count();
     needs_log_ = term_.writer != open.writer || !missing.empty() || holders_.released_at_shutdown ||
-                 open.may_have_released || holders_.is_restored || (bypasses > 0 && holders_.bypass_count != bypasses);
+                 open.may_have_released || (bypasses > 0 && holders_.bypass_count != bypasses);
     if (std::exchange(term_.writer, open.writer) != open.writer) {
       holders_ = {};
     }
     ++term_.number;
-    holders_.released_at_shutdown = holders_.is_restored = false;
+    holders_.released_at_shutdown = false;
     holders_.bypass_count = bypasses;
     holders_.sealed.clear();
     set_count(guaranteed_copies(open.role));
+    std::ranges::copy(open.may_reconnect, std::back_inserter(holders_.may_reconnect));
     for (const auto& replica : open.replicas) {
       if (replica.semi_sync.replica_enabled || replica.semi_sync.replica_status || term_.find(replica.key) != nullptr) {
         list(replica, {open.writer, open.instance, {}});
@@ -67,7 +68,7 @@ class Transition {
   Result<void> operator()(const term::Return& back) {
     ++term_.number;
     term_.writer = back.predecessor;
-    holders_ = {.wait_count = back.wait_count, .baseline = holders_.baseline, .is_restored = holders_.is_restored};
+    holders_ = {.wait_count = back.wait_count, .baseline = holders_.baseline};
     for (const auto& replica : back.replicas) {
       admit(replica);
     }
@@ -97,7 +98,7 @@ class Transition {
     const auto state = observed_state(*review.writer);
     const auto logged = logged_by(state);
     // The log lacks a part of the baseline if an operator has accepted that loss.
-    needs_log_ = std::exchange(holders_.is_restored, false) || !logged.contains(holders_.baseline);
+    needs_log_ = !logged.contains(holders_.baseline);
     holders_.sealed.clear();
     holders_.bypass_count = holders_.bypass_count.value_or(state.semi_sync.bypass_count());
     set_count(guaranteed_copies(state.semi_sync));
@@ -120,6 +121,8 @@ class Transition {
       const bool is_no_client = are_clients_known || (before != nullptr && receives_from(*before, state));
       if (commits && is_no_client && !is_able(before) && !is_able(after)) {
         retire(holder.key);
+        holders_.may_reconnect.insert(holders_.may_reconnect.end(), before == nullptr && after == nullptr ? 1 : 0,
+                                      holder.key);
       } else if (before != nullptr) {
         list(*before, writer);
       }
@@ -132,6 +135,7 @@ class Transition {
     if (review.clients > holders_.replicas.size()) {  // a retired replica may have connected again
       const auto is_retired = [this](const ReplicaProcess& each) { return term_.find(each.key) == nullptr; };
       std::ranges::copy_if(review.silent, std::back_inserter(holders_.replicas), is_retired);
+      std::erase_if(holders_.may_reconnect, [this](const InstanceKey& each) { return term_.find(each) != nullptr; });
     }
     holders_.baseline = needs_log_ ? logged : holders_.baseline;
     return {};
@@ -183,6 +187,11 @@ class Transition {
     return {};
   }
 
+  Result<void> operator()(const term::ShutOut& event) {
+    std::erase(holders_.may_reconnect, event.replica);
+    return {};
+  }
+
   Result<void> operator()(const term::RaiseBaseline& raise) {
     holders_.baseline = holders_.baseline.united(raise.transactions);
     return {};
@@ -226,6 +235,7 @@ class Transition {
   void admit(const ReplicaProcess& replica) {
     if (term_.find(replica.key) == nullptr && replica.key != term_.writer) {
       holders_.replicas.push_back(replica);
+      std::erase(holders_.may_reconnect, replica.key);
       std::erase(holders_.in_baseline, replica.key);
       holders_.in_baseline.push_back(replica.key);
     }
@@ -280,8 +290,8 @@ Result<WriteTerm> next(WriteTerm term, const TermEvent& event) {
   if (const auto done = std::visit(Transition(term), event); !done) {
     return done.error();
   }
-  if (!term.needs_proof) {
-    term.holders = {.baseline = term.holders.baseline, .is_restored = term.holders.is_restored};
+  if (!term.needs_proof && !std::holds_alternative<term::Confirm>(event)) {
+    term.holders = {.baseline = term.holders.baseline};
   }
   return term;
 }

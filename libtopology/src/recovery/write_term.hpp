@@ -31,12 +31,13 @@ struct Open {
   InstanceKey writer{};
   std::shared_ptr<const Instance> instance{};  // may be null
   InstanceKey revoked{};
-  SemiSync role{};                      // with which it will take writes
-  TransactionSet baseline{};            // what its own successor must have
-  TransactionSet executed{};            // what it has besides
-  std::vector<ServerState> replicas{};  // that follow it or will, each with the role that it will have
-  bool is_forced = false;               // the loss is accepted, or the old master itself was the proof
-  bool may_have_released = false;       // its waiting commits, at a shutdown of MySQL that no leader may have seen
+  SemiSync role{};                           // with which it will take writes
+  TransactionSet baseline{};                 // what its own successor must have
+  TransactionSet executed{};                 // what it has besides
+  std::vector<ServerState> replicas{};       // that follow it or will, each with the role that it will have
+  bool is_forced = false;                    // the loss is accepted, or the old master itself was the proof
+  bool may_have_released = false;            // its waiting commits, at a shutdown of MySQL that no leader may have seen
+  std::vector<InstanceKey> may_reconnect{};  // its own semi-sync replicas that do not answer, and are not listed
 };
 
 // The writer has provably completed no commit, so `predecessor` gets a new term. Its `replicas` are listed again.
@@ -99,14 +100,20 @@ struct Restarted {
   TransactionSet logged{};  // by the writer, read after the replica
 };
 
+// A replica of CommitHolders::may_reconnect has ended, has been forgotten, or was read without the role or the source.
+struct ShutOut {
+  InstanceKey replica{};
+};
+
 struct RaiseBaseline {
   TransactionSet transactions{};
 };
 
 }  // namespace term
 
-using TermEvent = std::variant<term::Open, term::Return, term::Confirm, term::Admit, term::LowerCount, term::Review,
-                               term::Pinged, term::RelayLogRead, term::Discard, term::Restarted, term::RaiseBaseline>;
+using TermEvent =
+    std::variant<term::Open, term::Return, term::Confirm, term::Admit, term::LowerCount, term::Review, term::Pinged,
+                 term::RelayLogRead, term::Discard, term::Restarted, term::ShutOut, term::RaiseBaseline>;
 
 // Whether the event is about which server is the writer. A term that needs no proof ignores the others.
 [[nodiscard]] bool concerns_writer(const TermEvent& event) noexcept;

@@ -63,7 +63,9 @@ Objection second_writer(const std::vector<Rival>& writers, Occasion occasion) {
             format(is_co_master ? "{} takes the writes" : "its former replica {} takes writes", keys.front())};
   }
   const auto reason = format("{} takes writes too", join(keys, ", "));
-  return occasion == Occasion::extra_writer
+  // A namesake may be a copy for tests, or a cluster at another site.
+  const bool are_namesakes = std::ranges::count(writers, Rival::Kind::namesake, &Rival::kind) == std::ssize(writers);
+  return occasion == Occasion::extra_writer && are_namesakes
              ? Objection{Refusal::second_writer, reason, Weight::risk}
              : Objection{Refusal::second_writer, reason + "; use set-read-only there first"};
 }

@@ -134,6 +134,8 @@ DatabaseCluster::DatabaseCluster(const Network& network, const ClusterPlan& plan
   for (std::size_t number = 0; number < size(); ++number) launch(number);
   for (std::size_t number = 0; number < size(); ++number) wait_until_ready(number);
   for (std::size_t number = 1; number < size(); ++number) replicate(number, 0);
+  // As on any master that was once promoted, the server then no longer tells what its option file says.
+  if (!plan.shows_option_file) servers_.front().execute("SET GLOBAL read_only = OFF");
   servers_.front().execute("CREATE DATABASE app");
   servers_.front().execute("CREATE TABLE app.written (number BIGINT PRIMARY KEY)");
   for (std::size_t number = 1; number < size(); ++number) {

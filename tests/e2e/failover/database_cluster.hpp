@@ -24,6 +24,7 @@ struct ClusterPlan {
   sandbox::SemiSync semi_sync = sandbox::SemiSync::off;
   sandbox::ReplicationTimers timers = sandbox::server_default_timers;
   std::vector<std::string> settings{};  // for the option file of each server
+  bool shows_option_file = false;       // status sees that the master would start writable
 };
 
 // Up and replicating when the constructor returns, with the table app.written of the clients; killed and removed by the

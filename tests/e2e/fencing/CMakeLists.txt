@@ -14,6 +14,8 @@ orchestrator_add_test(e2e_restored_copy_test LABELS e2e SOURCES restored_copy_te
   TIMEOUT 300)
 orchestrator_add_test(e2e_recovery_block_test LABELS e2e SOURCES recovery_block_test.cpp DEPENDS failover_harness
   TIMEOUT 400)
+orchestrator_add_test(e2e_safe_defaults_test LABELS e2e SOURCES safe_defaults_test.cpp DEPENDS failover_harness
+  TIMEOUT 400)
 orchestrator_add_test(e2e_write_alone_test LABELS e2e SOURCES write_alone_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_extra_commits_test LABELS e2e SOURCES extra_commits_test.cpp DEPENDS failover_harness
   TIMEOUT 300)

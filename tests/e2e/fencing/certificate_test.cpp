@@ -30,13 +30,12 @@ TEST_CASE("A killed master is lossless until it restarts and takes a write") {
   CHECK(cluster.audit_shows("is down: its host refuses connections"));
   CHECK(e2e::contains(cluster.audit(), "  LOSSLESS: "));
 
-  cluster.command({"-c", "disable-global-recoveries"});
-  REQUIRE(cluster.logs("are not made read-only"));
+  REQUIRE(cluster.orchestrator.stop() == 0);
   cluster.master.start();
   cluster.master.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
   insert_row(cluster.master);
+  cluster.orchestrator.start();
   CHECK(cluster.audit_shows("  BOUNDED: "));
-  cluster.command({"-c", "enable-global-recoveries"});
   CHECK(cluster.audit_shows("restarted and may have acknowledged"));
   INFO(cluster.audit() << cluster.orchestrator.log());
   CHECK_FALSE(e2e::contains(cluster.audit(), "LOSSLESS"));

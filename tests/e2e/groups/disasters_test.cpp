@@ -97,14 +97,18 @@ TEST_CASE("A restored group promotes no replica under Durability wait until it h
   for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
   require_done(group.command(2, {"restore", file}));
   group.start();
-  REQUIRE(logs(shop.server(), "since orchestrator's state was restored"));
-  REQUIRE(logs(shop.server(), "is not replaced (no-successor)"));  // a command is refused while that attempt runs
+  const auto is_held = [&] { return e2e::contains(group.client({"status"}).output, "master is not confirmed"); };
+  REQUIRE(support::wait_until(is_held, deadline));
+  const auto needs_consent = [&] {
+    return e2e::contains(group.client({"recover", shop[0].endpoint()}).errors, "--accept-data-loss");
+  };
+  REQUIRE(support::wait_until(needs_consent, deadline));
   CHECK_FALSE(shop.is_writable(1));
   require_done(group.client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
   CHECK(shop.is_writable(1));
 }
 
-TEST_CASE("A failover in a backup is abandoned if its successor has taken writes since") {
+TEST_CASE("A failover in a backup is abandoned, and its successor is confirmed when it returns") {
   e2e::SupervisedCluster shop(
       {.semi_sync = sandbox::SemiSync::on, .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
       {{"Clusters", R"([{"Match": "*", "Durability": "lose"}])"}}, e2e::SupervisedCluster::Nodes::three);
@@ -130,7 +134,8 @@ TEST_CASE("A failover in a backup is abandoned if its successor has taken writes
   for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
   require_done(group.command(2, {"restore", file}));
   group.start();
-  CHECK(logs(shop.server(), "this recovery is abandoned"));
+  const auto is_abandoned = [&] { return e2e::contains(group.client({"audit-recovery"}).output, "abandoned"); };
+  CHECK(support::wait_until(is_abandoned, deadline));
   INFO(shop.server().log());
   REQUIRE_FALSE(shop.is_writable(2));
   SECTION("The successor returns") {

@@ -21,7 +21,8 @@ struct Shop : e2e::WatchedCluster {
     await_ok();
   }
 
-  void await_ok() { REQUIRE(shows({"failover-readiness", "shop"}, 0, "health: ok")); }
+  // A cluster without a durability always has that notice.
+  void await_ok() { REQUIRE(shows({"failover-readiness", "shop"}, 0, "health: notice")); }
 
   // The cause whose sentence or remedy has the text.
   Problem await(const std::string& text) {

@@ -117,7 +117,7 @@ TEST_CASE("a read-only master is critical everywhere, and the remedy ends the ou
     shop.await(command, "ealth: critical; takes writes: no");
     shop.follow(shop.await(command, "its master is read-only"));
     CHECK(shop.takes_writes(0));
-    shop.await(command, "ealth: ok; takes writes: yes");
+    shop.await(command, "ealth: notice; takes writes: yes");
   }
 }
 
@@ -222,7 +222,7 @@ TEST_CASE("the remedies for stores end their errors", "[.][remedies]") {
   shop.restart({{"ConsulAddress", R"("")"}});
   shop.await("failover-readiness", "endpoints correct: unknown");
   shop.run(text_after(shop.await("kv-status", "is not configured"), "or run ", "\n"));
-  shop.await("failover-readiness", "health: ok");
+  shop.await("failover-readiness", "health: notice");
 }
 
 TEST_CASE("the runbook leads from a broken replica and a dead master back to a ready cluster", "[.][remedies]") {
@@ -241,7 +241,7 @@ TEST_CASE("the runbook leads from a broken replica and a dead master back to a r
   shop.servers[0].execute("SET GLOBAL read_only = 1");
   shop.await("explain -alias shop", "its master is read-only");
   shop.run(from_runbook("The master takes no writes", "set-writeable db1:3306"));
-  shop.await("explain -alias shop", "Health: ok");
+  shop.await("explain -alias shop", "Health: notice");
   REQUIRE(shop.servers.wait_caught_up(shop.servers[0], std::chrono::seconds(20)));
 
   shop.run("disable-global-recoveries");
@@ -266,5 +266,5 @@ TEST_CASE("the runbook leads from a broken replica and a dead master back to a r
   shop.run(from_runbook("Afterwards", "rejoin OLD"));
   shop.run(from_runbook("Afterwards", "ack-cluster-recoveries shop -r \"REASON\""));
   shop.follow(shop.await(from_runbook("Afterwards", "status shop"), "recoveries are disabled"));
-  shop.await("failover-readiness -alias shop", "health: ok");
+  shop.await("failover-readiness -alias shop", "health: notice");
 }

@@ -98,7 +98,7 @@ TEST_CASE("set-writeable that has waited for a takeover does not make the old ma
       [&] { return e2e::contains(shop.server().get("running-operations").body, "set-writeable"); }, 10s));
   gate.open();
   CHECK_THAT(takeover.get(), StartsWith(answer_ok));
-  CHECK_THAT(waiting.get(), Contains("is fenced"));
+  CHECK_THAT(waiting.get(), Contains("is the master after the takeover"));
   CHECK_FALSE(shop.is_writable(0));
 }
 

@@ -145,7 +145,7 @@ TEST_CASE("status tells a monitoring system how bad it is, also without a quorum
   CHECK(becomes(1, "orchestrator-client discover"));
   REQUIRE(group[group.leader()].discover(cluster.servers[0], 2));
   CHECK(becomes(0, cluster.servers[1].endpoint()));
-  CHECK_THAT(group.client({"status", "shop", "--json"}).output, Contains(R"("Level":"ok")"));
+  CHECK_THAT(group.client({"status", "shop", "--json"}).output, Contains(R"("Level":"notice")"));
   CHECK(group.client({"status", "no-such-cluster"}).exit_status == 3);
   const auto leader = group.leader();
   group[(leader + 1) % 3].kill();

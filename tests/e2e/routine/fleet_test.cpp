@@ -161,11 +161,12 @@ TEST_CASE("Health names a voter that differs or cannot log in, and a reload chec
   CHECK(group_shows(group, {"status"}, 1, "survives 0 more failures"));
 
   const auto control = orchestrator::Client::create({.urls = group[1].url()}).value();
-  group[2].configure(e2e::WatchedCluster::with_recovery({{"MaxLostTransactions", "1000"}}));
+  group[2].configure(e2e::WatchedCluster::with_recovery({{"MaxLostTransactions", "7"}}));
   group[0].configure({{"Servers", R"([{"Match": "^pay-", "MySQLTopologyUser": "pay"}])"}});
   CHECK_THAT(blocking(control->reload()).error().message, Contains("^pay-") && Contains("no node was reloaded"));
   CHECK_THAT(group[2].log(), !Contains("read again"));
-  group[0].configure({{"Servers", "[]"}});
+  group[0].configure({{"Servers", "[]"}, {"MaxLostTransactions", "7"}});
+  group[1].configure({{"MaxLostTransactions", "7"}});
   CHECK(blocking(control->reload()));
   CHECK(group_shows(group, {"status"}, 0, "survives 1 more failure"));
 }

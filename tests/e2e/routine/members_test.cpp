@@ -61,7 +61,7 @@ void check_members(sandbox::Flavour flavour) {
   ControlledCluster shop({.flavour = flavour});
   shop.start();
   shop.connect(shop.node.url());
-  shop.await([&] { return shop.health.level == ClusterHealth::Level::ok; });
+  shop.await([&] { return shop.health.level == ClusterHealth::Level::notice; });  // undeclared
   auto& replica = shop.servers[2];
 
   replica.execute("STOP REPLICA");

@@ -214,7 +214,7 @@ TEST_CASE("setup adds clusters to a node and to the group that follows it, and t
   for (const auto& host : hosts) user.start_node(user.here + "/out/" + host);
   user.preamble = ". " + user.here + "/out/client.env; ";
   CHECK(user.shows("status", "semi-sync  yes"));
-  CHECK(user.shows("status blog", "automatic recovery, Durability lose"));
+  CHECK(user.shows("status blog", "automatic recovery, Durability wait"));
   CHECK(user.shows("audit", "Cluster blog is recovered automatically"));
   CHECK(user.shows("reload", hosts[2]));
   e2e::WatchedCluster wiki({.servers = 2});

@@ -79,14 +79,15 @@ void check_replaced_side(sandbox::Flavour flavour) {
 
 void check_lagging_replica(sandbox::Flavour flavour) {
   Shop shop(flavour);
+  REQUIRE(shop.shows({"status"}, 0, "asynchronous  yes"));
   shop.leave_last_server_behind();
-  CHECK(shop.allows_opening(2));
+  CHECK_FALSE(shop.allows_opening(2));  // the master takes writes
   shop.kill(0);
   shop.check_refusal("set-writeable", 2);
-  CHECK(shop.allows_opening(1));
+  shop.check_refusal("set-writeable", 1, "is still a replica");
 
   shop.start_read_only(0);
-  CHECK(shop.allows_opening(2));  // it remains a replica
+  shop.check_refusal("set-writeable", 2, "lacks transactions of the read-only master");
   REQUIRE(shop.node.client({"reset-replica", shop.servers[2].endpoint()}).exit_status == 0);
   shop.check_refusal("set-writeable", 2, "lacks transactions of the read-only master");
 

@@ -33,7 +33,7 @@ TEST_CASE("A dump of the defaults can be read back and gives the defaults") {
   const Configuration defaults;
   const auto outcome = parse_configuration(dump_configuration(defaults), "dump");
   CHECK(to_lines(outcome.diagnostics).empty());
-  CHECK(outcome.draft.origins.size() == 305);  // MaxAutomaticRecoveries is null
+  CHECK(outcome.draft.origins.size() == 304);  // MaxAutomaticRecoveries and MaxLostTransactions are null
   for (const Section& section : configuration_sections()) {
     for (const Key& key : section.keys) {
       CAPTURE(key.name);

@@ -26,12 +26,11 @@ OperatedCluster& with_events(std::string_view shape) {
 void grant_events(OperatedCluster& cluster) {
   const auto dry = cluster.loop.run(
       topology::operations::dry_run(cluster.request(takeover, 0), cluster.snapshot(), cluster.options));
-  REQUIRE(dry.end == (is_mysql ? End::done : End::refused));
-  REQUIRE(dry.warnings.size() == (is_mysql ? 1 : 0));
+  REQUIRE(dry.end == End::refused);
   if (is_mysql_before(cluster[0].programs(), 8, 0)) {
     cluster.grant("EVENT");
   } else {
-    cluster.grant_as_told(is_mysql ? dry.warnings.front() : dry.message);
+    cluster.grant_as_told(dry.message);
     cluster.grant(is_mysql ? "SYSTEM_USER" : "SUPER");
   }
 }

@@ -1,4 +1,5 @@
 // A refusal, a lost request, a lost reply and a crash at every change of a failover, on the model.
+#include "engine/journaled_terms.hpp"
 #include "modeled_cluster.hpp"
 #include "topology/recovery/intermediate_master_recovery.hpp"
 #include "topology/recovery/journal.hpp"
@@ -89,6 +90,7 @@ class Failover final : recovery::Journal, recovery::Publication, recovery::Hooks
   }
 
   [[nodiscard]] ServerState& state(int number) const { return cluster.model->servers.at(db(number)).state; }
+  [[nodiscard]] InstanceKey stored_writer() const { return operations::read_term(entries_, {}).writer; }
   [[nodiscard]] recovery::MasterFailure& failure() { return failure_; }
 
   [[nodiscard]] std::vector<InstanceKey> writers() const {
@@ -196,7 +198,10 @@ TEST_CASE("A failover leaves one writable server whichever change fails") {
         report = failover.run();
       }
       CAPTURE(to_string(report.end), report.errors);
-      CHECK(failover.writers() == std::vector{failover.published});
+      // A stored successor that refuses to become writable is left for a recovery of its own.
+      CHECK((!report.has_lost_successor || (fault == Fault::refused && report.successor == db(1))));
+      CHECK(failover.writers() ==
+            (report.has_lost_successor ? std::vector<InstanceKey>() : std::vector{failover.published}));
       CHECK((report.successful() || scene.is_forced));
       if (report.errors.empty()) {
         CHECK(failover.settings() == after);
@@ -226,7 +231,7 @@ TEST_CASE("A failover that is given up restarts the channel that its freeze has 
   CHECK(channels.back().is_replicating());
 }
 
-TEST_CASE("A failover that is resumed after the master is back restores all settings, unless it has promoted") {
+TEST_CASE("A failover that is resumed after the master is back restores all settings, unless it has stored a writer") {
   const auto scene = any_scene();
   const auto before = Failover(scene).settings();
   for (int at = changes_of(scene); at-- > 0;) {
@@ -234,12 +239,13 @@ TEST_CASE("A failover that is resumed after the master is back restores all sett
     Failover failover(scene);
     failover.crash_after = at;
     failover.run();
-    const auto writers = failover.writers();
+    const bool is_stored = failover.stored_writer() == db(1);
+    CHECK((is_stored || failover.writers() != std::vector{db(1)}));
     failover.crash_after = never;
     failover.is_master_back = true;
     const auto report = failover.run();
     CAPTURE(to_string(report.end), report.errors);
-    CHECK(report.successful() == (writers == std::vector{db(1)}));
+    CHECK(report.successful() == is_stored);
     if (!report.successful()) {
       CHECK(failover.settings() == before);
     }
@@ -254,7 +260,12 @@ TEST_CASE("A failover whose journal is full is undone or finished, also over a n
     Failover failover(scene);
     failover.full_after = failover.faulty_change = at;
     failover.fault = Fault::not_arrived;
-    const auto report = failover.run();
+    auto report = failover.run();
+    if (report.end == RecoveryEnd::unfinished) {  // a write of the term that fails may still have taken effect
+      CHECK(std::ranges::count(failover.writers(), db(1)) == 0);
+      failover.full_after = never;
+      report = failover.run();
+    }
     CAPTURE(to_string(report.end), report.errors);
     if (report.successful()) {
       CHECK(report.lost.empty());

@@ -58,6 +58,12 @@ std::vector<Guarded> guarded_requests() {
       {"fenced",
        [](Modeled& cluster) {
          state_of(cluster, 0).read_only = true;
+         cluster.discover();
+         auto successor = cluster.model->servers.at(db(0));  // it takes writes, and has not been discovered
+         successor.state.key = db(9);
+         successor.state.server_id = 99;
+         successor.state.read_only = false;
+         cluster.model->servers.emplace(db(9), std::move(successor));
          cluster.options().fenced = {{db(0), db(9)}};
        },
        {switchover, {"set-writeable", db(0)}, {"set-writeable", db(1)}}},

@@ -130,19 +130,15 @@ TEST_CASE_METHOD(Declared, "Only wait makes a failover wait for an unread semi-s
   CHECK(fail_over() == "db2");
 }
 
-TEST_CASE_METHOD(Declared, "A restored term proves nothing until its writer has been read") {
+TEST_CASE_METHOD(Declared, "A restored term proves nothing until its cluster is confirmed") {
   const auto stored_by = GENERATE(as<std::string>(), "", "an earlier group");
   record = decode_cluster_record(encode(record, stored_by), "restored").value();
   record = decode_cluster_record(encode(record, "restored"), "restored").value();
   CHECK_THAT(fail_over(), Contains("since orchestrator's state was restored"));
   CHECK(fail_over({.command = "recover", .accept_data_loss = true}) == "db2");
 
-  fleet["db1"].executed_gtid_set = up_to(12);  // it may have written these alone
-  poll();
-  record = decode_cluster_record(encode(record, "restored"), "restored").value();
-  CHECK_THAT(fail_over(), Contains("lacks commits that may have been acknowledged"));
-  fleet["db2"].executed_gtid_set = up_to(12);
-  CHECK(fail_over() == "db2");
+  poll();  // a review of the term does not end the hold
+  CHECK_THAT(fail_over(), Contains("since orchestrator's state was restored"));
 }
 
 TEST_CASE_METHOD(Declared, "A dead server whose master now follows it is not taken for a standby") {

@@ -61,9 +61,9 @@ TEST_CASE_METHOD(HeldCluster, "Each decision of an operator holds exactly its ac
   CHECK(held_until({}).empty());
   SECTION("the global switch") {
     view.are_recoveries_disabled = true;
-    CHECK(held_until({"enable-global-recoveries"}) == std::vector{fence, recovery, receiver_test, quarantine,
-                                                                  completion, release, replica_move, rejoin, repair,
-                                                                  rebuild, reader_move});
+    CHECK(held_until({"enable-global-recoveries"}) == std::vector{recovery, receiver_test, quarantine, completion,
+                                                                  release, replica_move, rejoin, repair, rebuild,
+                                                                  reader_move});
   }
   SECTION("a pause") {
     said->pauses[id()] = {"dba", "migration", ends_at};

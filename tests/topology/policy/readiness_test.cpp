@@ -36,6 +36,7 @@ struct World {
   World() {
     fleet.add("db1", "", use_gtid).add("db2", "db1", use_gtid).add("db3", "db1", use_gtid);
     configuration.recovery.master_cluster_filters = {"*"};
+    configuration.recovery.clusters = {{.match = "*", .durability = topology::Durability::lose}};
     for (const auto* name : {"db1", "db2", "db3"}) {
       topology::mysql::FailoverSettings good;
       good.may_promote = true;
@@ -143,6 +144,17 @@ TEST_CASE("A server's certificate is named in its last 30 days, or the last quar
   CHECK(summary_with(300, 29) == "ready db2; weakens certificate-expiry db3");
   CHECK(summary_with(4, 3) == "ready db2");
   CHECK(summary_with(6, 1) == "ready db2; weakens certificate-expiry db3");
+}
+
+TEST_CASE("A cluster without a durability is told the cost and the command") {
+  World world;
+  world.configuration.recovery.clusters.clear();
+  world.configuration.file = "/etc/my site.json";
+  const auto readiness = world.readiness();
+  REQUIRE(summary(readiness) == "ready db2; weakens undeclared db1");
+  CHECK(readiness.points[0].remedy == "orchestrator setup db1:3306 --config '/etc/my site.json' --apply");
+  world.said_by("db1").read_only_after_restart.reset();
+  CHECK(summary(world.readiness()) == "ready db2; weakens undeclared db1; unknown read-only db1");
 }
 
 TEST_CASE("What people have decided keeps a cluster from failing over") {

@@ -121,14 +121,13 @@ TEST_CASE_METHOD(Protected, "Only a replica that orchestrator itself has left st
   CHECK(started() == 0);
 }
 
-TEST_CASE_METHOD(Protected, "Without Durability wait, each new writer is recorded and none is refused") {
-  CHECK(record.change_weak_term(recovery::term::Open{.writer = key("db2"), .role = fleet["db1"].semi_sync}));
-  CHECK_FALSE(record.change_weak_term(recovery::term::Confirm{key("db2")}));
-  CHECK(record.last_writer() == key("db2"));
+TEST_CASE_METHOD(Protected, "Without Durability wait too, only the recorded writer is made writable") {
+  REQUIRE(record.change_term(recovery::term::Open{.writer = key("db2"), .revoked = key("db1")}));
+  CHECK(record.change_term(recovery::term::Confirm{key("db2")}));
   CHECK(record.holders.wait_count == 0);
-  CHECK(record.change_weak_term(recovery::term::Confirm{key("db1")}));  // an undo
-  CHECK(record.last_writer() == key("db1"));
-  CHECK(record.term_number == 2);
+  CHECK_FALSE(record.change_term(recovery::term::Confirm{key("db1")}));
+  CHECK(record.last_writer() == key("db2"));
+  CHECK(record.term_number == 1);
 }
 
 TEST_CASE_METHOD(Protected, "After a hold, a waiting master is released before it counts as stuck") {

@@ -19,6 +19,7 @@ Replicas mariadb_replicas() {
 TEST_CASE("The position that reaches farthest wins") {
   auto replicas = mariadb_replicas();
   replicas.master_had("0-1-100").add(2, "0-1-98").add(3, "0-1-99");
+  replicas.policy.acceptable_loss = 2;
   const auto choice = replicas.choose();
   CHECK(choice.successor == key("db3"));
   CHECK(choice.missing == mariadb("0-1-100"));

@@ -132,6 +132,11 @@ struct SetWriteAccess {
 // See ServerControl::persist_role().
 struct PersistRole {};
 
+// MySQL 8 and later: the server starts with super_read_only, or no longer. The running server stays as it is.
+struct PersistFence {
+  bool enabled = true;
+};
+
 // FLUSH TABLES WITH READ LOCK, which also holds up privileged writers and XA commits. It ends with the session.
 struct LockCommits {};
 
@@ -242,7 +247,7 @@ using Change =
                  SetWriteAccess, PersistRole, LockCommits, SemiSyncSource, SemiSyncReplica, EndSession,
                  EndClientSessions, KillApplier, KillQuery, SetEvent, SetEventScheduler, FlushLogs, PurgeLogs,
                  InjectEmpty, ResetGtids, WriteMarker, CloneFrom, RequestAcknowledgement, SetVariable, InstallPlugin,
-                 ProvideAccount, ReplayEvents, ChangeOutsideChannel, EndLogReaders>;
+                 ProvideAccount, ReplayEvents, ChangeOutsideChannel, EndLogReaders, PersistFence>;
 using Changes = std::vector<Change>;
 
 // The functions below are pure.

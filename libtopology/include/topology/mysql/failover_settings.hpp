@@ -72,6 +72,9 @@ struct FailoverSettings {
 
   friend bool operator==(const FailoverSettings&, const FailoverSettings&) = default;
   std::size_t grants_hash = 0;  // changes with the privileges of the account
+  // MySQL 8 and later. Unlike read_only, that also keeps privileged clients from writing.
+  bool starts_super_read_only = false;
+  bool may_persist_fence = false;  // PersistFence is permitted, and overrides nothing that an operator has persisted
 };
 
 }  // namespace topology::mysql

@@ -95,6 +95,8 @@ struct Contender {
   [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }
 };
 
+inline constexpr std::uint64_t default_acceptable_loss = 1000;
+
 struct ChoicePolicy {
   std::optional<InstanceKey> requested;  // by an operator: this one or none; the vetoes apply to it too
   // CoMasterRecoveryMustPromoteOtherCoMaster: this one or none.
@@ -106,8 +108,10 @@ struct ChoicePolicy {
   // receiver was stopped, so this is for a choice that is made, or repeated, once the relay logs had time to be
   // applied.
   bool fail_if_applier_behind = false;
-  // How many transactions that were seen on the master, and that no readable replica has, may be lost.
-  std::uint64_t acceptable_loss = 1000;
+  // How many transactions that were seen on the master, and that no readable replica has, may be lost. If it is not
+  // set: default_acceptable_loss, and none that was seen more than a second before the failure, unless the rules accept
+  // a loss.
+  std::optional<std::uint64_t> acceptable_loss = {};
   // An operator's explicit override ("accept-data-loss") of acceptable_loss and of every veto against a loss. It also
   // gives up what only other replicas have, if the successor cannot get it.
   bool accept_any_loss = false;

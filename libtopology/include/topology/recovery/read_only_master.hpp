@@ -29,6 +29,7 @@ struct ReadOnlyMaster {
   std::optional<mysql::SemiSyncSource> semi_sync = std::nullopt;
   DurabilityRules rules = {};
   CommitHolders holders = {};  // as on record, with rules.needs_proof
+  std::string doubt = {};      // why another server may have replaced it unseen; "" if nothing suggests that
 };
 
 namespace detail {

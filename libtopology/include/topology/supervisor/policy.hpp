@@ -66,6 +66,8 @@ struct SupervisorPolicy {
   int max_automatic_acknowledgements = 0;
   // Like `rebuilds`, but permits no copy (AutoRebuild is "rewind").
   std::function<bool(const Cluster&)> rewinds = [](const Cluster&) { return false; };
+  // The file that these settings came from, for a remedy that runs setup; may be empty.
+  std::string configuration_file;
   // No server is changed and no hook runs. Each failure is reported with the successor that would have been chosen.
   bool observes_only = false;
   // Each cluster gets a stream replica for the readers of its binary log; see Supervisor::stream_replicas().

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "topology/cluster_info.hpp"
+#include "topology/durability.hpp"
 #include "topology/enum_names.hpp"
 #include "topology/instance_key.hpp"
 #include "topology/observation.hpp"
@@ -59,8 +60,8 @@ struct ServerSetting {
 
 // An operator's decision that postpones automatic work.
 struct Hold {
-  enum class Kind { global_switch, pause, downtime, maintenance, drain, observe_only };
-  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, pause, downtime, maintenance, drain, observe_only)
+  enum class Kind { global_switch, pause, downtime, maintenance, drain, observe_only, restore };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, global_switch, pause, downtime, maintenance, drain, observe_only, restore)
   Kind kind = Kind::pause;
   std::string reason{};  // "db2:3306 is downtimed by dba: restore"
   Action release{};      // the command that ends it; none for observe_only
@@ -124,7 +125,7 @@ struct ReadinessPoint {
     locked,               // the applier of a replica that a failover needs waits for a lock
     store_settings,       // see StoreHealth::advice
     stopped_applier,      // the successor must first apply what its stopped applier has left
-    durability,           // Durability::wait: a failover would wait for proof
+    durability,           // a failover would wait, because it could lose commits
     single_failure,       // Durability::wait: the loss of one server or data center would make the cluster wait
     lost_history,         // the read-only master lacks transactions that it once had
     only_copy,            // a failover would need an operator if this replica alone had the last transaction
@@ -146,6 +147,9 @@ struct ReadinessPoint {
     standby,              // the master is read-only, and replicates from outside the cluster
     observe_only,         // see SupervisorPolicy::observes_only
     stream,               // the readers of the binary log are not on a replica of the write term
+    unconfirmed,          // the state was restored, and the cluster's master is not evident
+    reopened,             // a master that somebody had made read-only was made writable a moment ago
+    undeclared,           // the cluster is recovered automatically, and has no durability
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -197,6 +201,7 @@ struct ClusterReadiness {
   std::vector<MemberStatus> members{};  // the master first
   std::vector<std::string> origins{};   // see SupervisorPolicy
   std::vector<PlannedAction> plan{};    // the most urgent first
+  Durability durability = Durability::undeclared;
 
   // If the master failed now, it would be replaced and its successor published, without any command.
   [[nodiscard]] bool is_ready() const noexcept;

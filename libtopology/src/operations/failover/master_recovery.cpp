@@ -22,28 +22,6 @@ struct Replacement {
   CertificateEvidence frozen;  // empty if an earlier leader has stopped the receivers
 };
 
-// An operator's order to replace a living master is as outdated as the rest of the journal.
-asio::awaitable<bool> yield_to_later_writer(Failover& failover) {
-  auto& context = failover.context;
-  const auto begun = RecoveryContext::Clock::now();
-  std::vector<operations::Server*> servers;
-  for (const auto& replica : failover.replicas.all()) {
-    servers.push_back(&replica->server());
-  }
-  if (failover.failure.may_live) {
-    servers.push_back(&context.engine.server(failover.lost.key));
-  }
-  const auto& promoted = failover.interrupted.promoted;
-  const auto* const successor = promoted.empty() ? nullptr : &context.engine.server(promoted.back());
-  const auto writer = co_await find_later_writer(context.engine, std::move(servers), successor);
-  if (writer) {
-    context.failed(Step::look_again, begun, *writer,
-                   "has taken writes since orchestrator's state was backed up; this recovery is abandoned");
-    context.report.end = RecoveryEnd::outdated;
-  }
-  co_return writer.has_value();
-}
-
 // Returns nothing if no replica has taken the master's place.
 asio::awaitable<std::optional<Replacement>> fail_over(Failover& failover, LivingMaster& old_master) {
   using Next = PromotionResult::Next;
@@ -155,13 +133,6 @@ asio::awaitable<RecoveryReport> detail::recover_master(MasterFailure failure, Re
   const bool is_claimed = co_await std::move(claiming);
   if (!is_claimed) {
     co_return std::move(context.report);
-  }
-  if (!failure.journal.empty()) {
-    const bool is_outdated = co_await yield_to_later_writer(failover);
-    if (is_outdated) {
-      co_await context.finish();
-      co_return std::move(context.report);
-    }
   }
   auto replacement = co_await fail_over(failover, old_master);
   if (replacement) {

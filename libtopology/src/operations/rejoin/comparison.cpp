@@ -34,7 +34,7 @@ const ReplicationChannel* channel_from(const ServerState& replica, const ServerS
   return found == replica.channels.end() ? nullptr : &*found;
 }
 
-std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master) {
+std::optional<Error> find_role_obstacle(const ServerState& old_master, const ServerState& new_master) {
   const auto old_name = old_master.key.to_string();
   const auto new_name = new_master.key.to_string();
   const auto* reverse = channel_from(new_master, old_master);
@@ -45,10 +45,17 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
     return refused(old_name + " still has a channel from " + old_master.outside_channels.front().source.to_string() +
                    "; use repair");
   }
-  const bool is_mariadb = old_master.version.is_mariadb();
-  if (is_mariadb != new_master.version.is_mariadb()) {
+  if (old_master.version.is_mariadb() != new_master.version.is_mariadb()) {
     return refused(old_name + " and " + new_name + " are of different vendors");
   }
+  return std::nullopt;
+}
+
+std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master) {
+  if (auto obstacle = find_role_obstacle(old_master, new_master)) {
+    return obstacle;
+  }
+  const bool is_mariadb = old_master.version.is_mariadb();
   // A MariaDB cluster may have failed over before its first transaction.
   const auto is_own = [&](const MariadbGtid& gtid) { return gtid.server_id == new_master.server_id; };
   const bool was_empty = is_mariadb && old_master.log_bin && new_master.log_bin && old_master.binlog_state.empty() &&

@@ -13,6 +13,8 @@ namespace topology::recovery {
 
 // Why the transactions of the two cannot be compared as those of an old and a new master.
 [[nodiscard]] std::optional<Error> find_obstacle(const ServerState& old_master, const ServerState& new_master);
+// The same for servers that need no GTIDs.
+[[nodiscard]] std::optional<Error> find_role_obstacle(const ServerState& old_master, const ServerState& new_master);
 
 // The transactions, and what an operator can do about them.
 [[nodiscard]] std::string list_extra(const ServerState& old_master, const ServerState& new_master,

@@ -11,6 +11,7 @@
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
+#include "operations/rejoin/by_markers.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/position_checks.hpp"
@@ -136,10 +137,44 @@ Done stop_all_writes(Operation& operation, Server& server, const std::string& ch
   co_return done;
 }
 
+// The master need not have been read.
+bool have_gtids(const Server& server, const Server& master) {
+  return server.state.version.is_mariadb() || (can_use_gtid(server) && can_use_gtid(master));
+}
+
+// Without GTIDs, `start` becomes the position from which the old master is to replicate.
+Done compare(Operation& operation, Server& old_master, Server& new_master, std::optional<BinlogCoordinates>& start) {
+  if (have_gtids(old_master, new_master)) {
+    const auto compared = co_await compare_masters(operation, old_master, new_master);
+    co_return compared;
+  }
+  auto done = co_await new_master.read();
+  if (!done) {
+    co_return done;
+  }
+  if (auto obstacle = recovery::find_role_obstacle(old_master.state, new_master.state)) {
+    co_return std::move(*obstacle);
+  }
+  if (const auto* const present = recovery::channel_from(old_master.state, new_master.state);
+      present != nullptr && present->is_replicating()) {
+    co_return done;
+  }
+  if (!old_master.state.channels.empty()) {
+    co_return refusal("{} has a source and no GTIDs; use relocate", old_master.key());
+  }
+  const auto match = co_await match_old_master(operation, old_master, new_master);
+  if (!match) {
+    co_return match.error();
+  }
+  start = *match;
+  done = co_await check_joining(operation, old_master, new_master);
+  co_return done;
+}
+
 }  // namespace
 
 Done check_joining(Operation& operation, Server& server, Server& master) {
-  SourceUse use{.is_compared = true};
+  SourceUse use{.by_gtid = have_gtids(server, master), .is_compared = true};
   const auto done = co_await check_source(operation, server, master, std::move(use));
   if (done) {
     co_return done;
@@ -252,7 +287,8 @@ Done rejoin(Operation& operation, Server& old_master) {
                                                  : "{} is writable, so it may be a master; use set-read-only first",
                       old_master.key());
   }
-  auto done = co_await compare_masters(operation, old_master, new_master);
+  std::optional<BinlogCoordinates> start;
+  auto done = co_await compare(operation, old_master, new_master, start);
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
   if (!done || (present != nullptr && present->is_replicating())) {
     report.message = format("{} replicates from {} already", old_master.key(), new_master.key());
@@ -272,11 +308,15 @@ Done rejoin(Operation& operation, Server& old_master) {
                has_running_channel(old_master.state, attachment->change.channel))) {
     done = co_await stop_all_writes(operation, old_master, attachment->change.channel);
     if (done) {
-      done = co_await compare_masters(operation, old_master, new_master);
+      done = co_await compare(operation, old_master, new_master, start);
     }
   }
   if (!done) {
     co_return done;
+  }
+  if (start) {
+    attachment->change.positioning = mysql::Positioning::coordinates;
+    attachment->change.coordinates = *start;
   }
   done = co_await attach(operation, old_master, std::move(*attachment));
   if (done) {

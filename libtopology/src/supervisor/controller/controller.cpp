@@ -3,6 +3,7 @@
 
 #include "core/pause.hpp"
 #include "operations/refusal_kind.hpp"
+#include "policy/readiness_action.hpp"
 #include "policy/return_rules.hpp"
 #include "supervisor/fence/fence_list.hpp"
 #include "supervisor/state/job_list.hpp"
@@ -222,6 +223,7 @@ asio::awaitable<OperationResult> Controller::run(operations::Request request) {
     co_return refused;
   }
   updates_.record_members(request.instance);
+  updates_.record_second_writer(request);
   request = completed(std::move(request));
   auto result = co_await operations_->run(request);
   const auto topology = context_.discovery.topology();
@@ -244,6 +246,14 @@ std::vector<ReadinessPoint> Controller::points(const Cluster& cluster, const Fle
       repair.point.problem += "; the repair has failed: " + error;
     }
     points.push_back(std::move(repair.point));
+  }
+  if (const auto reopened = context_.activities.reopened_at.find(state.intent.master);
+      reopened != context_.activities.reopened_at.end() && Clock::now() < reopened->second + 10min) {
+    points.push_back(
+        with_action({ReadinessPoint::Severity::note, ReadinessPoint::Kind::reopened, reopened->first,
+                     "somebody made it read-only, and RecoverNonWriteableMaster has made it writable again",
+                     "to keep it read-only, first run: "},
+                    {.operation = "pause", .cluster = cluster.alias}));
   }
   std::ranges::move(inspection_->points(cluster, view), std::back_inserter(points));
   return points;

@@ -10,12 +10,21 @@
 #include "policy/overdue_probe.hpp"
 #include "policy/read_only_masters.hpp"
 #include "policy/recovery_order.hpp"
+#include "policy/restored_cluster.hpp"
 #include "policy/stream_replica.hpp"
 #include "supervisor/fence/fence_list.hpp"
 
 namespace topology::supervisor {
 
 namespace {
+
+void probe_missing_members(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
+  for (const auto& key : record.members) {
+    if (const auto* const node = view.find(key); node != nullptr && !node->observation->check.last_check_valid) {
+      discovery.discover_later(key);
+    }
+  }
+}
 
 // The probes of a dead server are far apart. A sole survivor lists no replica, and any member may become one.
 void probe_missing_semi_sync_replicas(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
@@ -25,7 +34,7 @@ void probe_missing_semi_sync_replicas(const ClusterRecord& record, const FleetVi
     }
   };
   if (record.needs_proof() && record.holders.wait_count == 0) {
-    std::ranges::for_each(record.members, probe);
+    probe_missing_members(record, view, discovery);
   } else {
     std::ranges::for_each(record.holders.replicas, probe, &ReplicaProcess::key);
   }
@@ -50,6 +59,9 @@ bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
 
 RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetView& view) {
   follow_notes(keeper_.notes(), cluster, view);
+  if (unconfirmed_record(cluster.id, view) != nullptr) {
+    co_return;
+  }
   update_boundary(cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
   if (master == nullptr || context_.activities.role_of(master->key()) == MasterRole::promoted ||
@@ -102,8 +114,6 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
 RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const Node& master, const FleetView& view) {
   const auto& topology = *view.topology;
   auto record = records_[cluster.id];
-  const bool was_restored = record.holders.is_restored;
-  bool is_adopted = false;
   const auto is_promoting_it = [&](const auto& each) {
     return each.second.successor == master.key() &&
            (context_.activities.must_wait(Work::record_update, each.first) || !record.names_writer());
@@ -142,14 +152,16 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       moved = std::exchange(record.events, {});
       record = found->front().errors.empty() ? without_carried_settings(record) : record;
     }
-    is_adopted = !is_promoted && record.successor != master.key();
+    const bool is_adopted = !is_promoted && record.successor != master.key();
     record = is_adopted ? ClusterRecord{.members = record.members,
                                         .notes = record.notes,
                                         .term_number = record.term_number + 1,
                                         .source = record.source,
                                         .undeclared_sources = record.undeclared_sources,
                                         .log_starts = record.log_starts,
-                                        .stream = record.stream}
+                                        .stream = record.stream,
+                                        .second_writers = record.second_writers,
+                                        .starts = record.starts}
                         : inherited(std::move(record), master.key());
     record.events = std::move(moved);
   }
@@ -162,13 +174,33 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
       record.has_former_source && (master.instance()->is_replica() || view.current_probe(master.key()) == nullptr);
   follow_members(record.members, cluster, topology);
   record = declared(std::move(record), context_.policy.durability(cluster));
-  // After a restore, this server may itself have been replaced.
-  record.holders.is_restored = record.holders.is_restored || (is_adopted && was_restored);
   const auto is_changing = [&](const InstanceKey& replica) { return view.changed_at(replica) == SystemTime::max(); };
   records_[cluster.id] =
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
   follow_stream(records_[cluster.id], master, view, context_.policy);
   keeper_.index_members(cluster.id);
+}
+
+// The next update_master() takes the rest from the server.
+void RecordUpdates::confirm(const ClusterId& cluster, const Node& writer, const FleetView& view) {
+  auto& record = records_[cluster];
+  const auto reason = format("{} is confirmed as the master after the restore", writer.key());
+  context_.log.info({.instance = writer.key().to_string()}, "{}", reason);
+  context_.fence_list->release(writer.key(), reason);
+  for (const auto* const old : former_writers(record, writer, view)) {
+    if (context_.fence_list->successor_of(old->key()) != writer.key()) {
+      context_.fence_list->add({deposed_unseen(*old, writer, cluster, view)});
+    }
+  }
+  if (record.last_writer() != writer.key()) {
+    record = with_successor(std::move(record), writer.key());
+    record.has_former_source = writer.master && !writer.is_co_master;
+  }
+  record.holders = {};
+  record.departed.clear();
+  ++record.term_number;
+  context_.discovery.note_successor(cluster, writer.key());
+  context_.wake();
 }
 
 void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view) {
@@ -221,7 +253,20 @@ void RecordUpdates::distrust_first_probes(const ClusterRecord& record, const Top
 void RecordUpdates::check_holders(const FleetView& view) {
   const auto earlier = std::exchange(checked_topology_, view.topology);
   for (auto& [cluster, record] : records_) {
+    if (record.is_unconfirmed()) {
+      const auto* const writer = evident_writer(record, view);
+      if (writer != nullptr && !context_.activities.has_work(cluster)) {
+        confirm(cluster, *writer, view);
+      }
+      probe_missing_members(record, view, context_.discovery);
+      continue;
+    }
+    std::erase_if(record.second_writers, [&](const InstanceKey& each) {
+      const auto* const server = view.current_probe(each);
+      return view.find(each) == nullptr || (server != nullptr && server->instance()->read_only);
+    });
     distrust_first_probes(record, *earlier, view);
+    reviews_->check_retired(cluster, view);
     if (!context_.activities.must_wait(Work::record_update, cluster)) {
       keep_id_with_writer(cluster, view);
       follow_interrupted_replicas(record, view);
@@ -267,11 +312,29 @@ void RecordUpdates::record_members(const InstanceKey& server) {
   }
 }
 
+void RecordUpdates::record_second_writer(const operations::Request& request) {
+  const auto* const found = keeper_.is_loaded() ? keeper_.record_of(request.instance) : nullptr;
+  if (found != nullptr && request.operation == "set-writeable" && request.allows(Refusal::second_writer) &&
+      found->second.last_writer() != request.instance &&
+      std::ranges::count(found->second.second_writers, request.instance) == 0) {
+    records_[found->first].second_writers.push_back(request.instance);
+    context_.activities.record_change(request.instance);
+  }
+}
+
 void RecordUpdates::record_success(const operations::Request& request, const ClusterId& cluster,
                                    bool has_moved_events) {
   using operations::Kind;
   if (operations::find_operation(request.operation)->kind == Kind::stop) {
     keeper_.end_interruption(request.instance);
+  }
+  record_second_writer(request);
+  const auto view = context_.view();
+  const auto* const server = view.find(request.instance);
+  if (const auto* const restored = unconfirmed_record(cluster, view);
+      restored != nullptr && request.operation == "set-writeable" && server != nullptr &&
+      server == serving_master(*view.topology, view.topology->cluster_of(*server))) {
+    confirm(restored->first, *server, view);
   }
   const auto found = records_.find(cluster);
   if (found == records_.end()) {

@@ -25,11 +25,14 @@ class RecordUpdates {
 
   // Records the members of the server's cluster. Call it before an operation on the server.
   void record_members(const InstanceKey& server);
+  // Call it before an operation too, so that no repair undoes --allow second-writer.
+  void record_second_writer(const operations::Request& request);
   // Call it after an operation has succeeded. A setting that an operator has disabled is no longer restored.
   void record_success(const operations::Request& request, const ClusterId& cluster, bool has_moved_events);
 
  private:
   Task update_master(const Cluster& cluster, const Node& master, const FleetView& view);
+  void confirm(const ClusterId& cluster, const Node& writer, const FleetView& view);
   void update_boundary(const Cluster& cluster, const FleetView& view);
   void fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view);
   void distrust_first_probes(const ClusterRecord& record, const Topology& earlier, const FleetView& view);

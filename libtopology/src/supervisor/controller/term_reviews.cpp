@@ -2,8 +2,10 @@
 #include "supervisor/controller/term_reviews.hpp"
 
 #include "core/pause.hpp"
+#include "detection/refusal_check.hpp"
 #include "engine/run_all.hpp"
 #include "policy/read_only_masters.hpp"
+#include "policy/retired_replicas.hpp"
 #include "recovery/assessment.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/probe_group.hpp"
@@ -57,6 +59,31 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
   if (now >= not_before_[cluster] && (!is_whole || recovery::next(term, guess).value() != term)) {
     not_before_[cluster] = now + 2500ms;  // it may wait for a replica that has just gone silent
     context_.tasks.spawn("review of a write term", review(shared_from_this(), cluster, std::move(replicas)));
+  }
+}
+
+void TermReviews::check_retired(const ClusterId& cluster, const FleetView& view) {
+  auto& record = context_.keeper->records()[cluster];
+  for (const auto& replica : std::vector(record.holders.may_reconnect)) {
+    if (!context_.is_silent(replica) && is_shut_out(replica, record, view)) {
+      record.observe(recovery::term::ShutOut{replica});
+    } else if (!context_.live_probe(replica) && checked_ports_.insert(replica).second) {
+      context_.tasks.spawn("check of a retired replica", check_port(shared_from_this(), cluster, replica));
+    }
+  }
+}
+
+// The next process of a server does not have the semi-sync role.
+TermReviews::Task TermReviews::check_port(std::shared_ptr<TermReviews> self, ClusterId cluster, InstanceKey replica) {
+  const auto end = net::on_release([&] { self->checked_ports_.erase(replica); });
+  auto& context = self->context_;
+  const auto deadline = operations::Clock::now() + 1s;
+  const bool has_ended = co_await refuses_connections(replica, deadline);
+  if (has_ended && !context.is_stopped && context.records->contains(cluster)) {
+    context.keeper->records()[cluster].observe(recovery::term::ShutOut{replica});
+    context.wake();
+  } else {
+    co_await pause_for(1s);
   }
 }
 

@@ -14,6 +14,8 @@ class TermReviews : public std::enable_shared_from_this<TermReviews> {
 
   // Begins a review in the background if one is needed. `writer` is the cluster's serving master.
   void consider(const ClusterId& cluster, const Topology& topology, const Node& writer);
+  // Finds out which of the retired replicas can no longer acknowledge. It needs no master.
+  void check_retired(const ClusterId& cluster, const FleetView& view);
 
  private:
   using Task = boost::asio::awaitable<void>;
@@ -24,7 +26,10 @@ class TermReviews : public std::enable_shared_from_this<TermReviews> {
   Task read_replica(InstanceKey replica, std::vector<ServerState>& readings);
   Task read_replicas(const std::set<InstanceKey>& replicas, std::vector<ServerState>& readings);
 
+  static Task check_port(std::shared_ptr<TermReviews> self, ClusterId cluster, InstanceKey replica);
+
   Context& context_;
+  std::set<InstanceKey> checked_ports_;                            // during an attempt, and a second after it
   std::map<ClusterId, operations::Clock::time_point> not_before_;  // the maximum during a review
 };
 

@@ -203,6 +203,16 @@ void FenceList::remove(const InstanceKey& instance) {
   }
 }
 
+void FenceList::release(const InstanceKey& instance, const std::string& reason) {
+  for (const auto& watch : watches_) {
+    if (!watch->is_over() && watch->master().key == instance) {
+      context_.tasks.spawn("release of an old master", OldMasterWatch::release(watch, reason));
+    }
+  }
+  end_rivalry(instance);
+  remove(instance);
+}
+
 OldMasterWatch* FenceList::watch_of(const InstanceKey& key) const {
   const auto found = std::ranges::find_if(
       watches_, [&](const Watch& watch) { return !watch->is_over() && watch->master().key == key; });

@@ -39,6 +39,8 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   void add_demoted(const ClusterId& cluster, const InstanceKey& master, const InstanceKey& successor);
   // Ends the fence of a server that a recovery has given a place in its cluster.
   void remove(const InstanceKey& instance);
+  // The same for a server that no recovery on record has made the master.
+  void release(const InstanceKey& instance, const std::string& reason);
   // Call it when the server has rejoined or is released.
   void record_settlement(DeposedMaster server);
   void update_rivals(const Topology& topology);

@@ -8,6 +8,7 @@
 #include "policy/read_only_masters.hpp"
 #include "supervisor/fence/fence_list.hpp"
 #include "topology/remedy.hpp"
+#include "topology/text.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -26,6 +27,12 @@ recovery::ReadOnlyMaster recall_master(const InstanceKey& server, Context& conte
     finding.cluster.id = is_recorded ? recorded->first : view.topology->cluster_of(view.topology->node(*index)).id;
     const auto& detector = context.monitor.detector();
     known = read_only_master(view, {finding, context.policy, detector.last_seen(server), detector.pings(server)});
+  }
+  if (recorded == nullptr) {
+    known.doubt = describe_departure(server, context).problem;
+  } else if (index && recorded->second.is_unconfirmed()) {
+    const auto successor = unseen_successor_of(view.topology->node(*index), recorded->second, *view.topology);
+    known.doubt = successor ? successor->problem : "";
   }
   if (recorded != nullptr && recorded->second.needs_proof()) {  // any member that replaces the writer inherits its role
     known.semi_sync = last_source_role(recorded->second);
@@ -67,20 +74,21 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
   return last;
 }
 
-// Any member may have replaced the recorded master after the backup.
-Departure describe_possible_successor(const ClusterRecord& record, const Node& master, const FleetView& view) {
-  if (!master.observation->check.last_check_valid || !master.instance()->read_only) {
+// Without a record, a read-only server may be an old master whose successor is among the seeds.
+Departure describe_unread_seeds(const Node& server, const Context& context) {
+  const bool is_idle = server.observation->check.last_check_valid && server.instance()->read_only && !server.master;
+  const auto seeds = is_idle ? context.discovery.unread_seeds() : std::vector<InstanceKey>();
+  if (seeds.empty()) {
     return {};
   }
-  for (const auto& member : record.members) {
-    const auto* const node = view.find(member);
-    if (node == nullptr || !node->observation->check.last_check_valid || node->cluster != master.cluster) {
-      return {format("orchestrator's state was restored, and {} may have replaced {} since", member, master.key()),
-              format("check {}; if it has not been the master since, use set-writeable", member),
-              conditional({"set-writeable", master.key()})};
-    }
-  }
-  return {};
+  auto open = conditional({"set-writeable", server.key()});
+  open.accept_data_loss = true;
+  return {format("{} has never been seen to take writes, and may have been replaced by a server of DiscoverySeeds that "
+                 "has not answered: {}",
+                 server.key(), join(seeds, ", ")),
+          "start those servers; only if none of them has been its cluster's master since, use set-writeable with "
+          "--accept-data-loss",
+          std::move(open)};
 }
 
 Departure describe_unseen_successor(const ClusterRecord& record, const Node& master, const Context& context,
@@ -115,17 +123,17 @@ void add_records(operations::Options& options, Context& context) {
 Departure describe_departure(const InstanceKey& server, const Context& context) {
   const auto view = context.view();
   const auto* const recorded = context.keeper->record_of(server);
-  if (recorded == nullptr || view.find(server) == nullptr || context.fence_list->role_of(server) >= MasterRole::old) {
+  if (view.find(server) == nullptr || context.fence_list->role_of(server) >= MasterRole::old) {
     return {};
+  }
+  if (recorded == nullptr) {
+    return describe_unread_seeds(*view.find(server), context);
   }
   const auto& master = recorded->second.last_writer();
   const auto& node = view.topology->node(*view.topology->find(server));
   if (auto unseen = describe_unseen_successor(recorded->second, node, context, *view.topology);
       !unseen.problem.empty()) {
     return unseen;
-  }
-  if (master == server && recorded->second.holders.is_restored) {
-    return describe_possible_successor(recorded->second, node, view);
   }
   const bool was_promoted = context.fence_list->successor_of(master) == server ||
                             context.activities.role_of(server) == MasterRole::promoted ||

@@ -70,6 +70,10 @@ void OldMasterWatch::retire() {
   certificate_->stop();
 }
 
+asio::awaitable<void> OldMasterWatch::release(std::shared_ptr<OldMasterWatch> self, std::string reason) {
+  co_await self->settle(Settlement::released, std::move(reason));
+}
+
 void OldMasterWatch::end_note() {
   auto& notes = context_.keeper->notes();
   if (const auto note = notes.find(master_.key);

@@ -52,6 +52,8 @@ class OldMasterWatch : public std::enable_shared_from_this<OldMasterWatch> {
   void set_attempt_interval(std::chrono::milliseconds interval) noexcept { attempt_interval_ = interval; }
   // Ends the watch permanently, without recording a step.
   void retire();
+  // Ends the fence for every later leader too.
+  static boost::asio::awaitable<void> release(std::shared_ptr<OldMasterWatch> self, std::string reason);
   // Removes the server from the fence list in its cluster's record.
   void end_note();
 

@@ -214,7 +214,7 @@ std::size_t fingerprint_of(const ClusterReadiness& cluster, const FleetView& vie
   const std::hash<InstanceKey> hash_of;
   const auto& holders = view.record_of(cluster.cluster.id).holders;
   add(hash_of(cluster.master), holders.wait_count, holders.replicas.size(), holders.bypass_count.value_or(0),
-      holders.released_at_shutdown, holders.is_restored);
+      holders.released_at_shutdown);
   for (const auto& point : cluster.points) {
     add(point.kind, hash_of(point.instance));
   }

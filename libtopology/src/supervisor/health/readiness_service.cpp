@@ -22,6 +22,8 @@
 #include "policy/recovery_history.hpp"
 #include "supervisor/health/predictions.hpp"
 #include "supervisor/health/server_settings.hpp"
+#include "supervisor/state/record_keeper.hpp"
+#include "supervisor/state/restart_guard.hpp"
 #include "topology/supervisor/policy.hpp"
 
 namespace topology::supervisor {
@@ -128,6 +130,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> check(std::shared_ptr<Impl> self, Settings settings);
   [[nodiscard]] ClusterSelection recovered_clusters() const;
   void update_logins();
+  asio::awaitable<void> guard();
   [[nodiscard]] std::optional<Settings> due_check();
   // Settings that are there are not read again unless they must be fresh.
   [[nodiscard]] std::vector<InstanceKey> servers_to_read(const ClusterSelection& selection, Settings settings) const;
@@ -152,6 +155,8 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   std::set<InstanceKey> checked_;       // servers that the last check was about
   std::vector<InstanceKey> unchecked_;  // those that were new in the previous round
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
+  steady_clock::time_point next_guard_{};
+  std::size_t guarded_records_ = 0;
   ReadinessLog log_;
   PendingPoints pending_;
   std::weak_ptr<const Topology> last_topology_;
@@ -167,11 +172,30 @@ asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
       const auto settings = *reason;
       co_await check(self, settings);
     }
+    if (!self->stopped_) {
+      co_await self->guard();
+    }
     if (self->stopped_) {
       co_return;
     }
     self->timer_.expires_after(readiness_interval);
     [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+  }
+}
+
+// Runs after each new reading of settings, and after a while for records and servers that were not ready.
+asio::awaitable<void> ReadinessService::Impl::guard() {
+  const auto records = context_.records->size();
+  if (!context_.activities.is_history_loaded || (steady_clock::now() < next_guard_ && records == guarded_records_)) {
+    co_return;
+  }
+  next_guard_ = steady_clock::now() + lock_check_interval;
+  guarded_records_ = records;
+  const auto changed = co_await guard_restarts(context_, settings_, state_server_);
+  for (const auto& server : changed) {
+    settings_.erase(server);
+    checked_.erase(server);
+    last_topology_.reset();
   }
 }
 
@@ -313,6 +337,7 @@ asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection
     settings_.insert_or_assign(server, std::move(answer));
     read_at_[server] = steady_clock::now();
   }
+  next_guard_ = {};
 }
 
 // The reading of a server's settings is a login too. It is the later one if it was asked for.
@@ -343,6 +368,7 @@ std::vector<ClusterReadiness> ReadinessService::Impl::judge(const ClusterSelecti
   all.refused_logins = refused_logins();
   all.supervisor_blockers = blockers_;
   all.last_ping = [this](const InstanceKey& master) { return context_.monitor.detector().last_seen(master); };
+  all.pings = [this](const InstanceKey& master) { return context_.monitor.detector().pings(master); };
   std::vector<ClusterReadiness> found;
   for (const auto* cluster : selection.clusters) {
     found.push_back(readiness_of(*cluster, all));

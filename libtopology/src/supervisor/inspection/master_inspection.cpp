@@ -86,8 +86,10 @@ void MasterInspection::watch(const Topology& topology) {
   for (const auto& cluster : topology.clusters()) {
     const auto index = topology.writable_master(cluster);
     const auto* const node = index ? &topology.node(*index) : nullptr;
-    const bool is_durable = view.record_of(cluster.id).rules().manages_semi_sync;
-    if (node == nullptr || (node->replicas.empty() && !is_durable) || node->matches(context_.policy.analysis.ignore)) {
+    const auto& record = view.record_of(cluster.id);
+    const bool is_durable = record.rules().manages_semi_sync;
+    if (node == nullptr || (node->replicas.empty() && !is_durable && record.members.size() < 2) ||
+        node->matches(context_.policy.analysis.ignore)) {
       continue;
     }
     const auto known = masters_.find(node->key());

@@ -10,6 +10,7 @@
 #include "operations/refusal_kind.hpp"
 #include "policy/contenders.hpp"
 #include "policy/destroyed_gtids.hpp"
+#include "policy/restored_cluster.hpp"
 #include "supervisor/fence/last_master.hpp"
 #include "supervisor/fence/rejoin_options.hpp"
 #include "supervisor/operations/takeover_record.hpp"
@@ -443,6 +444,13 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
   }
   const auto jobs = jobs_;
   for (const auto& job : jobs) {
+    const auto is_unconfirmed = [this](const ClusterId& id) {
+      return unconfirmed_record(id, context_.view()) != nullptr;
+    };
+    if (job->stage == Job::Stage::interrupted && std::ranges::any_of(job->locks.clusters, is_unconfirmed)) {
+      co_await abandon(job, "orchestrator's state was restored");
+      continue;
+    }
     job->awaits_servers =
         job->stage == Job::Stage::interrupted && job->has_ended && awaits_servers(job->stored, context_);
     if (job->stage != Job::Stage::interrupted || steady_clock::now() < job->retry_at) {

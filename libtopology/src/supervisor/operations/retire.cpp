@@ -10,6 +10,7 @@
 #include "supervisor/operations/drains.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
+#include "supervisor/state/restart_guard.hpp"
 #include "topology/replication_links.hpp"
 
 namespace topology::supervisor {
@@ -95,6 +96,12 @@ class ServerRetirement {
     }
     if (!run_.begin(format("forget {}", key_))) {
       co_return Result<void>();
+    }
+    if (answers()) {
+      const auto ended = co_await end_restart_guard(context_, key_);
+      if (!ended) {
+        co_return ended;
+      }
     }
     context_.discovery.forget_for(key_, answers() ? stale_session_time : 0s);
     context_.keeper->notes().erase(key_);

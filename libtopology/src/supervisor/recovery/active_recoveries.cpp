@@ -8,8 +8,10 @@
 #include <utility>
 
 #include "core/pause.hpp"
+#include "core/server_start.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovered_kind.hpp"
+#include "policy/restored_cluster.hpp"
 #include "supervisor/fence/fence_list.hpp"
 #include "supervisor/recovery/resumption.hpp"
 #include "supervisor/state/job_list.hpp"
@@ -87,8 +89,23 @@ asio::awaitable<void> ActiveRecoveries::load_history() {
                          history.error().message());
     co_return;
   }
+  const auto is_outdated = [this](const UnfinishedRecovery& each) {
+    const auto& cluster = each.recovery.cluster_id;
+    return unconfirmed_record(cluster, context_.view()) != nullptr && activities_.recovery_in(cluster) == nullptr;
+  };
+  for (const auto& unfinished : *history) {
+    if (is_outdated(unfinished)) {
+      const bool is_abandoned = co_await abandon(unfinished);
+      if (!is_abandoned) {
+        co_return;
+      }
+    }
+  }
   activities_.is_history_loaded = true;
   for (const auto& unfinished : *history) {
+    if (is_outdated(unfinished)) {
+      continue;
+    }
     if (unfinished.has_ended()) {
       context_.tasks.spawn_critical(
           "recovery hooks",
@@ -97,6 +114,25 @@ asio::awaitable<void> ActiveRecoveries::load_history() {
       resume(unfinished);
     }
   }
+}
+
+// The journal comes from a backup, so the recovery has long since ended in one way or another.
+asio::awaitable<bool> ActiveRecoveries::abandon(const UnfinishedRecovery& unfinished) {
+  auto recovery = unfinished.recovery;
+  std::vector<Command> commands;
+  commands.emplace_back(RecordRecoveryStep{{.recovery_uid = recovery.uid,
+                                            .epoch = recovery.epoch,
+                                            .at = stored_now(),
+                                            .name = std::string(to_string(recovery::Step::post_hooks)),
+                                            .phase = "ended",
+                                            .message = "not run after the restore"}});
+  if (recovery.is_running()) {
+    recovery.ended_at = stored_now();
+    recovery.errors.emplace_back("abandoned, because orchestrator's state was restored");
+    commands.emplace_back(UpdateRecovery{std::move(recovery)});
+  }
+  const auto stored = co_await context_.store.apply(std::move(commands));
+  co_return stored.has_value();
 }
 
 void ActiveRecoveries::resume(const UnfinishedRecovery& unfinished) {
@@ -253,11 +289,30 @@ void ActiveRecoveries::begin(Finding finding) {
   context_.tasks.spawn_critical("recovery", run(shared_from_this(), nullptr, std::move(finding), std::move(automatic)));
 }
 
+// An attempt that is bound to be refused may take seconds for silent servers, and is repeated. A hook of the attempt
+// may itself be the caller.
+asio::awaitable<bool> ActiveRecoveries::await_automatic_attempt(ClusterId cluster) {
+  const auto deadline = steady_clock::now() + std::chrono::seconds(20);
+  const auto is_running = [&] {
+    const auto* const running = activities_.recovery_in(cluster);
+    return running != nullptr && running->is_automatic && !running->hook;
+  };
+  const bool waits = is_running();
+  while (is_running() && !context_.is_stopped && steady_clock::now() < deadline) {
+    co_await pause_for(std::chrono::milliseconds(20));
+  }
+  co_return waits && !context_.is_stopped;
+}
+
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
   // A successor that has failed at once may still head a cluster that has split off, and lacks the write term.
   if (const auto* const recorded = context_.keeper->record_of(finding.key);
       recorded != nullptr && recorded->second.last_writer() == finding.key) {
     finding.cluster.id = recorded->first;
+  }
+  const bool has_waited = co_await await_automatic_attempt(finding.cluster.id);
+  if (const auto successor = context_.fence_list->successor_of(finding.key); has_waited && successor) {
+    co_return make_error(Errc::canceled, format("{} has been replaced by {} meanwhile", finding.key, *successor));
   }
   if (activities_.must_wait(Work::recovery, finding.cluster.id)) {
     const auto* const other = activities_.recovery_in(finding.cluster.id) != nullptr ? "recovery" : "takeover";
@@ -277,6 +332,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
                                             Finding finding, RecoveryRun recovery) {
   auto& running = *self->activities_.recovery_in(finding.cluster.id);
   running.keeps_writer = true;
+  running.is_automatic = recovery.order.is_automatic();
   // The first repetition is immediate. A cause that lasts, such as a full disk, must not fill the log.
   if (!waiter && self->unfinished_attempts_.count(finding.cluster.id) > 1) {
     co_await pause_for(unfinished_retry_pause);
@@ -382,6 +438,11 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
   context_.events.on_recovery_ended(finding, report, is_automatic);
   if (report.successful() && kind_of(finding) != RecoveredKind::intermediate_master) {
     activities_.record_change(*report.successor).is_promotion = true;
+  }
+  if (const auto seen = context_.keeper->last_probe(finding.key);
+      report.successful() && is_automatic && kind_of(finding) == RecoveredKind::read_only_master && seen &&
+      is_same_start(seen->started, context_.view().record_of(finding.cluster.id).started)) {
+    activities_.reopened_at[finding.key] = steady_clock::now();
   }
   if (report.successful() && kind_of(finding) == RecoveredKind::master) {
     note_successor(finding.cluster.id, *report.successor);

@@ -62,6 +62,8 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   boost::asio::awaitable<HookOutcome> admit_during(ClusterId cluster, RunningHook hook,
                                                    boost::asio::awaitable<HookOutcome> hooks);
   void resume(const UnfinishedRecovery& unfinished);
+  [[nodiscard]] boost::asio::awaitable<bool> abandon(const UnfinishedRecovery& unfinished);
+  [[nodiscard]] boost::asio::awaitable<bool> await_automatic_attempt(ClusterId cluster);
   void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
   void adopt_new_term(const Finding& finding);

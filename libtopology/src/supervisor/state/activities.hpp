@@ -26,6 +26,7 @@ struct RunningRecovery {
   // has made its successor writable.
   bool keeps_writer = false;
   std::optional<RunningHook> hook{};  // the hook that it waits for before its first change
+  bool is_automatic = false;
 };
 
 // Belongs to one term of leadership, and is confined to one executor.
@@ -59,6 +60,8 @@ class Activities {
   [[nodiscard]] MasterRole role_of(const InstanceKey& server) const;
 
   bool is_history_loaded = false;
+  // The masters that were made writable automatically, although they had not restarted.
+  std::map<InstanceKey, std::chrono::steady_clock::time_point> reopened_at;
 
  private:
   const Context& context_;

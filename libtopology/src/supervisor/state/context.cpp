@@ -55,8 +55,7 @@ boost::asio::awaitable<GlobalRecoveries> Context::read_global_switch() {
     co_return GlobalRecoveries::unknown;
   }
   if (std::exchange(are_recoveries_disabled, *disabled) != *disabled) {
-    log.info({}, "recoveries are {}: old masters that come back are {} read-only",
-             *disabled ? "disabled" : "enabled again", *disabled ? "not made" : "made");
+    log.info({}, "recoveries are {}", *disabled ? "disabled" : "enabled again");
   }
   co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
 }

@@ -7,28 +7,10 @@
 #include "engine/operation.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/members.hpp"
-#include "policy/read_only_masters.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::supervisor {
-namespace {
-
-// A semi-sync replica would let the writer of a restored term commit without the transactions of its successor.
-Result<void> check_not_replaced(const ClusterRecord& record, const FleetView& view) {
-  const auto* const writer = record.holders.is_restored ? view.find(record.last_writer()) : nullptr;
-  if (writer == nullptr || writer->instance() == nullptr || writer->instance()->read_only) {
-    return {};
-  }
-  const auto successor = unseen_successor_of(*writer, record, *view.topology);
-  if (!successor) {
-    return {};
-  }
-  return operations::refusal("{} gets no semi-sync replica: {}; see status", writer->key(), successor->problem);
-}
-
-}  // namespace
-
 namespace asio = boost::asio;
 
 // ---- The store ------------------------------------------------------------------------------------------------------
@@ -227,19 +209,6 @@ std::optional<recovery::WriteTerm> RecordKeeper::find(const InstanceKey& member)
   return found == nullptr ? std::nullopt : std::optional(found->second.term());
 }
 
-std::optional<recovery::WriteTerm> RecordKeeper::find_restored(const InstanceKey& member) const {
-  const auto* const found = record_of(member);
-  if (found == nullptr || !found->second.holders.is_restored) {
-    return std::nullopt;
-  }
-  auto term = found->second.term();
-  // Without Durability::wait, only a promotion sets the baseline. Earlier masters' transactions are no later writes.
-  if (const auto writer = last_probe(term.writer); !found->second.needs_proof() && writer && !writer->is_replica()) {
-    term.holders.baseline = term.holders.baseline.united(recovery::logged_by(recovery::observed_state(*writer)));
-  }
-  return term;
-}
-
 // The replicas that a successor already has acknowledge without being moved. Those that do not answer are left out if
 // the others explain all its clients.
 void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
@@ -265,6 +234,9 @@ void RecordKeeper::add_own_replicas(recovery::term::Open& open) const {
   };
   if (has_unexplained_client()) {
     std::ranges::move(unreachable, std::back_inserter(open.replicas));
+  } else {
+    std::erase_if(unreachable, [](const ServerState& each) { return !each.semi_sync.replica_enabled; });
+    std::ranges::transform(unreachable, std::back_inserter(open.may_reconnect), &ServerState::key);
   }
   // An interrupted takeover may have attached the old master since its last probe.
   if (const auto old = last_probe(open.revoked);
@@ -285,11 +257,6 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   const auto cluster = found->first;
   auto& record = records_[cluster];
   const auto* const admit = std::get_if<recovery::term::Admit>(&event);
-  if (admit != nullptr) {
-    if (auto allowed = check_not_replaced(record, context_.view()); !allowed) {
-      co_return allowed;
-    }
-  }
   const bool is_reopening = open != nullptr && open->writer == record.last_writer();
   if (open != nullptr) {
     open->instance = last_probe(open->writer);
@@ -432,6 +399,11 @@ bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Cl
 bool RecordKeeper::is_deposed(const InstanceKey& server) const {
   const auto& deposed = note_on(notes_, server).deposed;
   return deposed && !deposed->is_settled;
+}
+
+bool RecordKeeper::is_guarded(const InstanceKey& server) const {
+  return std::ranges::any_of(records_listing(server),
+                             [&](const auto* each) { return each->second.start_of(server).is_guarded; });
 }
 
 bool RecordKeeper::may_enlist(const InstanceKey& replica) const {

@@ -49,13 +49,13 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   std::function<Durability(const Cluster&)> declared_durability;
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
-  [[nodiscard]] std::optional<recovery::WriteTerm> find_restored(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
   void begin_interruption(const ReplicaProcess& replica) override;
   void end_interruption(const InstanceKey& replica) override;
   [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const override;
   [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const override;
   [[nodiscard]] bool is_deposed(const InstanceKey& server) const override;
+  [[nodiscard]] bool is_guarded(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
   [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;

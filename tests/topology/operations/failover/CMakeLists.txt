@@ -3,7 +3,7 @@ foreach(name IN ITEMS master_recovery production_conditions read_only_master res
   foreach(server IN ITEMS mariadb mysql)
     orchestrator_add_test(${name}_${server}_test LABELS integration SOURCES ${name}_test.cpp
       DEPENDS topology::recovery sandbox TIMEOUT 240)
-    target_include_directories(${name}_${server}_test PRIVATE
+    target_include_directories(${name}_${server}_test PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src"
       "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/control")
     if(server STREQUAL "mysql")
       target_compile_definitions(${name}_${server}_test PRIVATE TEST_WITH_MYSQL)

@@ -199,8 +199,9 @@ TEST_CASE("A living master stays closed when nobody knows whether its successor 
   recovery.journal.before_opening = [&] { topology[1].kill(); };
   const auto report = recovery.recover(std::move(failure));
   INFO(timeline(report));
-  CHECK(report.end == RecoveryEnd::no_successor);
-  CHECK(report.may_be_writable == std::vector{key_of(topology[1])});
+  CHECK(report.successor == key_of(topology[1]));
+  CHECK(report.has_lost_successor);
+  CHECK(recovery.publication.published.empty());
   CHECK(topology.master().query("SELECT @@global.read_only").scalar() == "1");
 }
 

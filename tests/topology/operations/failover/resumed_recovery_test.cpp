@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <string>
 
+#include "engine/journaled_terms.hpp"
 #include "recovery_fixture.hpp"
 #include "wait_until.hpp"
 
@@ -128,13 +129,13 @@ TEST_CASE("A successor that has taken writes and crashed is not given up for the
   CAPTURE(has_restarted);
   auto topology = small_topology();
   Recovery first;
-  first.journal.consents = 6;  // until the successor's name is in the journal
+  first.journal.before_opening = [&] { first.journal.consents = 1; };  // for the write of the term
   const auto failure = first.failure(topology);
   REQUIRE(first.recover(failure).end == RecoveryEnd::unfinished);
-  const auto chosen = first.journal.entries.back().instance;
+  const auto chosen = topology::operations::read_term(first.journal.entries, {}).writer;
+  REQUIRE(chosen.is_valid());
   auto& successor = topology[key_of(topology[1]) == chosen ? 1 : 2];
   auto& follower = topology[key_of(topology[1]) == chosen ? 2 : 1];
-  sandbox::stop_replication(successor);
   successor.execute("SET GLOBAL read_only = 0");
   successor.execute("CREATE DATABASE acknowledged");
   sandbox::stop_replication(follower);

@@ -123,8 +123,9 @@ TEST_CASE("A replica that cannot get its role as a semi-sync source back follows
   auto failure = lose_master_with_late_favourite(recovery, servers);
   servers[2].execute("SET GLOBAL rpl_semi_sync_source_enabled = OFF");
   servers[2].execute("SET GLOBAL rpl_semi_sync_source_enabled = ON");  // not yet timed out, so it would wait
-  const auto report = recover_with(recovery, std::move(failure), options_with_least_privileges(),
-                                   {.once_writable = [&] { revoke_semi_sync_privilege(servers[2]); }});
+  auto options = options_with_least_privileges();
+  options.on_promoted = [&](const RecoveryReport& /*report*/) { revoke_semi_sync_privilege(servers[2]); };
+  const auto report = recover_with(recovery, std::move(failure), std::move(options));
   INFO(timeline(report));
   CHECK(report.followers == std::vector{key_of(servers[2])});
   CHECK(std::ranges::any_of(report.steps, [&](const auto& step) {

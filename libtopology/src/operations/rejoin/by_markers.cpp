@@ -1,0 +1,48 @@
+// The search is that of `match`, except that the server's own events are compared too.
+#include "operations/rejoin/by_markers.hpp"
+
+#include "topology/recovery/pseudo_gtid.hpp"
+
+namespace topology::operations {
+namespace {
+
+boost::asio::awaitable<Result<recovery::Marker>> last_marker_of(Server& server, const recovery::PseudoGtid& settings) {
+  const auto logged = co_await server.ask(&mysql::ServerControl::read_log_position);
+  const auto turn = co_await server.take_turn();
+  if (!logged || !turn) {
+    co_return logged ? turn.error() : logged.error();
+  }
+  recovery::LogEnd end{*logged, "", 0};
+  auto marker = co_await recovery::find_last_marker(**turn, std::move(end), settings);
+  co_return marker;
+}
+
+}  // namespace
+
+boost::asio::awaitable<Result<BinlogCoordinates>> match_old_master(Operation& operation, Server& old_master,
+                                                                   Server& new_master) {
+  const auto& settings = operation.options.pseudo_gtid;
+  const auto refuse = [&](const std::string& reason) {
+    return refusal(
+        "{} has no GTIDs, and {}; save what only it has with mysqlbinlog, restore it from a backup of {}, and attach "
+        "it at the coordinates of that backup",
+        old_master.key(), reason, new_master.key());
+  };
+  if (!settings.is_marker) {
+    co_return refuse("Pseudo-GTID is not configured");
+  }
+  const auto marker = co_await last_marker_of(old_master, settings);
+  const auto turn = co_await new_master.take_turn();
+  if (!marker || !turn) {
+    co_return !turn                            ? turn.error()
+    : marker.error().code == Errc::unsupported ? refuse(marker.error().context)
+                                               : marker.error();
+  }
+  const auto match = co_await recovery::match_marker(**turn, *marker, settings);
+  if (!match && (match.error().code == Errc::unsupported || match.error().code == Errc::timeout)) {
+    co_return refuse("may have extra transactions: " + match.error().context);
+  }
+  co_return match;
+}
+
+}  // namespace topology::operations
