@@ -40,22 +40,27 @@ create_server() {
   printf '%s\n' '[mysqld]' bind_address=0.0.0.0 "server_id=${NUMBER_OF[$1]}" "${@:2}" >"$(disk_of "$1")$OPTION_FILE"
 }
 
-# The site before orchestrator: db2 and db3 replicate from db1 by file and position, and have no binary log.
-create_site() {
+# create_shop REPLICA…: they replicate from db1 by file and position.
+create_shop() {
   local replica
+  sql db1 "CREATE USER repl IDENTIFIED BY 'secret'; GRANT REPLICATION SLAVE ON *.* TO repl;
+    CREATE DATABASE shop; CREATE TABLE shop.orders (id UUID PRIMARY KEY);
+    CREATE USER shop; GRANT SELECT, INSERT ON shop.* TO shop"
+  for replica; do
+    sql "$replica" "CHANGE MASTER TO MASTER_HOST = 'db1', MASTER_USER = 'repl', MASTER_PASSWORD = 'secret',
+      MASTER_USE_GTID = no; START SLAVE"
+  done
+}
+
+# The site before orchestrator. The replicas have no binary log.
+create_site() {
   create_network
   create_server db1 log_bin
   create_server db2
   create_server db3
   create_host app haproxy
   boot "${NODES[@]}" app
-  sql db1 "CREATE USER repl IDENTIFIED BY 'secret'; GRANT REPLICATION SLAVE ON *.* TO repl;
-    CREATE DATABASE shop; CREATE TABLE shop.orders (id UUID PRIMARY KEY);
-    CREATE USER shop; GRANT SELECT, INSERT ON shop.* TO shop"
-  for replica in db2 db3; do
-    sql $replica "CHANGE MASTER TO MASTER_HOST = 'db1', MASTER_USER = 'repl', MASTER_PASSWORD = 'secret',
-      MASTER_USE_GTID = no; START SLAVE"
-  done
+  create_shop db2 db3
 }
 
 install_packages() {

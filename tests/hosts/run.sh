@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests the Debian packages of a build on hosts that boot with systemd: run.sh SOURCE BUILD
-#   HOSTS_SCENARIOS  a regular expression that selects scenarios of site.sh by name
+#   HOSTS_SITES      the sites to run: any of group, pair and migration
+#   HOSTS_SCENARIOS  a regular expression that selects their scenarios by name
 #   HOSTS_PACKAGES   a directory with packages to test instead
 set -euo pipefail
 ROOT=$(realpath "$1") build=$(realpath "$2") PROGRAM=hosts PATH=$PATH:/usr/sbin
@@ -58,7 +59,12 @@ prepare_image "$debs"/orchestrator{,-client}_*.deb
 
 logs=$build/hosts-logs
 rm -rf "$logs"
-# In the background, so that a signal does not wait for the end of the test.
-source_dir=$ROOT work=$work cgroup=$cgroup image=$image debs=$debs logs=$logs \
-  "${private[@]}" "$ROOT/tests/hosts/site.sh" &
-wait $!
+for site in ${HOSTS_SITES:-group pair migration}; do
+  [[ $site == group ]] && script=site.sh || script=pair.sh
+  echo "Site: $site"
+  mkdir "$work/$site" "$cgroup/$site"
+  # In the background, so that a signal does not wait for the end of the test.
+  source_dir=$ROOT work=$work/$site cgroup=$cgroup/$site image=$image debs=$debs logs=$logs/$site \
+    "${private[@]}" "$ROOT/tests/hosts/$script" "$site" &
+  wait $!
+done
