@@ -180,7 +180,7 @@ TEST_CASE("What weakens a failover is said of a cluster that is ready, and the s
   INFO(examined.output);
   CHECK(examined.exit_status == 0);
   CHECK(
-      contains(examined.output, "warning cluster shop: " + world.topology.master().endpoint() + ": read_only is not"));
+      contains(examined.output, "warning cluster shop: " + world.topology.master().endpoint() + ": read_only was not"));
 
   static_cast<void>(world.server.answer({"-c", "disable-global-recoveries"}));
   CHECK(contains(world.server.get("failover-readiness").body, R"("Kind":"global-switch")"));

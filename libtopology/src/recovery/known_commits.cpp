@@ -21,7 +21,8 @@ TransactionSet known_commits(const LostMaster& lost, SystemTime until) {
   // The master has failed between its last ping and the next. MariaDB also shows the commits that wait for semi-sync.
   const auto& last = pings.back();
   const bool shows_waiting = !last.gtid_binlog_state.empty() && last.unacknowledged_for > 0ms;
-  const auto end = std::min(until, shows_waiting ? last.at - last.unacknowledged_for : last.at + 250ms) - 1s;
+  const auto before_failure = std::min(until, last.at + 250ms) - 1s;
+  const auto end = shows_waiting ? std::min(before_failure, last.at - last.unacknowledged_for - 100ms) : before_failure;
   const auto found = std::find_if(pings.rbegin(), pings.rend(), [&](const auto& ping) { return ping.at <= end; });
   return found == pings.rend() ? TransactionSet() : pinged_set(*found);
 }

@@ -79,7 +79,9 @@ void check_replaced_side(sandbox::Flavour flavour) {
 
 void check_lagging_replica(sandbox::Flavour flavour) {
   Shop shop(flavour);
-  REQUIRE(shop.shows({"status"}, 0, "asynchronous  yes"));
+  // The leader records a new cluster's master within two seconds, and nothing shows that.
+  const auto uptime = [&] { return std::stoi(shop.servers[0].query("SHOW STATUS LIKE 'Uptime'").text("Value")); };
+  REQUIRE(support::wait_until([&, then = uptime()] { return uptime() >= then + 4; }, e2e::patience));
   shop.leave_last_server_behind();
   CHECK_FALSE(shop.allows_opening(2));  // the master takes writes
   shop.kill(0);
