@@ -52,6 +52,9 @@ TEST_CASE("A writer whose replicas were given to another master by SQL is fenced
   servers.replicate(2, 1);
   shop.node.start();
   REQUIRE(shop.logs("without a recovery; the old master is fenced when it answers"));
+  // That line precedes the write of the record.
+  const auto is_recorded = [&] { return e2e::contains(shop.node.client({"status"}).output, "semi-sync  yes"); };
+  REQUIRE(support::wait_until(is_recorded, deadline));
 
   REQUIRE(shop.node.stop() == 0);
   servers.set_role_at_start(0, e2e::DatabaseCluster::Role::master);
