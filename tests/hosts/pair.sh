@@ -83,6 +83,8 @@ power_off_master_that_writes_alone() {
   await has_refused_failover
   [[ $(sql "$replica" 'SELECT @@read_only') == 1 ]] || fail "$replica was promoted without the last commits"
   boot "$old"
+  # The master has not changed, so nothing else ends the connection of a client that has no timeout.
+  on app 'systemctl restart haproxy'
 }
 
 power_off_master() {

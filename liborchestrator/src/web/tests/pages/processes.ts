@@ -49,7 +49,12 @@ export async function startSandbox(...options: string[]): Promise<Sandbox> {
     child.stdin.end();
     if (child.exitCode === null) await once(child, 'exit');
   };
-  for await (const line of createInterface(child.stdout)) return { ...(JSON.parse(line) as Sandbox), end };
+  for await (const line of createInterface(child.stdout)) {
+    const sandbox = { ...(JSON.parse(line) as Sandbox), end };
+    // As on any master that was once promoted, the server then does not tell that its option file lacks read_only.
+    execute(sandbox, 'SET GLOBAL read_only = 0');
+    return sandbox;
+  }
   throw new Error('the sandbox did not start');
 }
 
