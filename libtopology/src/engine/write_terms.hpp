@@ -64,7 +64,7 @@ namespace operations {
 
 // MariaDB shows no GTIDs of what it has received by file and position. Before the change deletes such a relay log,
 // the writer's log takes its place in the term, or the replica's own transactions if it has applied all of it. A
-// relay log that orchestrator itself has begun anew would otherwise pass for a lost one. If that fails, a failover
+// relay log that orchestrator itself has reset would otherwise pass for a lost one. If that fails, a failover
 // waits until the next review.
 [[nodiscard]] boost::asio::awaitable<void> cover_relay_log(Operation& operation, Server& replica,
                                                            const mysql::Change& change);

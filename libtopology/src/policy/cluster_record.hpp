@@ -63,7 +63,7 @@ struct Stream {
   friend bool operator==(const Stream&, const Stream&) = default;
 };
 
-// What a restart does to a member's read_only; see RestartGuard.
+// What a restart does to a member's read_only; see supervisor/state/restart_guard.hpp.
 struct MemberStart {
   InstanceKey server{};
   std::optional<bool> is_read_only{};  // by its own configuration; nothing if the server does not tell

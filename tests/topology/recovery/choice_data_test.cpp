@@ -160,7 +160,7 @@ TEST_CASE("Two replicas that do not contain each other are both named") {
 TEST_CASE("A greater loss than the limit is refused, and the override named") {
   Replicas replicas;
   replicas.master_had(up_to(1100)).add(2, up_to(100));
-  CHECK(replicas.successor().empty());  // the commits are known, and nobody has accepted a loss
+  CHECK(replicas.successor().empty());  // by default, no known commit may be lost
   replicas.policy.acceptable_loss = 1000;
   CHECK(replicas.successor() == "db2");
   replicas.policy.acceptable_loss = 999;

@@ -148,7 +148,7 @@ struct ReadinessPoint {
     observe_only,         // see SupervisorPolicy::observes_only
     stream,               // the readers of the binary log are not on a replica of the write term
     unconfirmed,          // the state was restored, and the cluster's master is not evident
-    reopened,             // a master that somebody had made read-only was made writable a moment ago
+    reopened,             // RecoverNonWriteableMaster has recently undone a change of read_only
     undeclared,           // the cluster is recovered automatically, and has no durability
   };
   Severity severity = Severity::weakens;

@@ -249,11 +249,10 @@ std::vector<ReadinessPoint> Controller::points(const Cluster& cluster, const Fle
   }
   if (const auto reopened = context_.activities.reopened_at.find(state.intent.master);
       reopened != context_.activities.reopened_at.end() && Clock::now() < reopened->second + 10min) {
-    points.push_back(
-        with_action({ReadinessPoint::Severity::note, ReadinessPoint::Kind::reopened, reopened->first,
-                     "somebody made it read-only, and RecoverNonWriteableMaster has made it writable again",
-                     "to keep it read-only, first run: "},
-                    {.operation = "pause", .cluster = cluster.alias}));
+    points.push_back(with_action({ReadinessPoint::Severity::note, ReadinessPoint::Kind::reopened, reopened->first,
+                                  "it was made read-only, and RecoverNonWriteableMaster has made it writable again",
+                                  "to keep it read-only, first run: "},
+                                 {.operation = "pause", .cluster = cluster.alias}));
   }
   std::ranges::move(inspection_->points(cluster, view), std::back_inserter(points));
   return points;
