@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(MemberNote, (),
 BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
 BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
-BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded))
+BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded, started))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),

@@ -68,6 +68,7 @@ struct MemberStart {
   InstanceKey server{};
   std::optional<bool> is_read_only{};  // by its own configuration; nothing if the server does not tell
   bool is_guarded = false;             // orchestrator has persisted super_read_only there, or is about to
+  std::chrono::sys_seconds started{};  // the process that was read last
 
   friend bool operator==(const MemberStart&, const MemberStart&) = default;
 };

@@ -6,10 +6,14 @@
 namespace topology::supervisor {
 
 // The persisted value hides the server's own configuration, so what was known before it stays. So does what was known
-// before a statement hid it.
-MemberStart wanted_start(MemberStart known, const mysql::FailoverSettings& settings) {
+// before a statement hid it, unless a new process has been made writable: that one may have started read-only.
+MemberStart wanted_start(MemberStart known, const Instance& server, const mysql::FailoverSettings& settings) {
+  const bool is_same_process = is_same_start(known.started, server.started);
+  known.started = is_same_process ? known.started : server.started;
   if (!settings.starts_super_read_only || !known.is_guarded) {
-    known.is_read_only = settings.read_only_after_restart ? settings.read_only_after_restart : known.is_read_only;
+    if (settings.read_only_after_restart || (!is_same_process && !server.read_only)) {
+      known.is_read_only = settings.read_only_after_restart;
+    }
     known.is_guarded = !settings.starts_super_read_only && settings.may_persist_fence;
   }
   return known;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/error_numbers.hpp"
+#include "core/server_start.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/own_settings.hpp"
@@ -130,6 +131,8 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> check(std::shared_ptr<Impl> self, Settings settings);
   [[nodiscard]] ClusterSelection recovered_clusters() const;
   void update_logins();
+  void forget_settings(const InstanceKey& server);
+  void forget_restarted_servers(const Topology& topology);
   asio::awaitable<void> guard();
   [[nodiscard]] std::optional<Settings> due_check();
   // Settings that are there are not read again unless they must be fresh.
@@ -151,6 +154,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   bool is_asking_ = false;
   SettingsByServer settings_;
   std::map<InstanceKey, steady_clock::time_point> read_at_;
+  std::map<InstanceKey, std::chrono::sys_seconds> processes_;  // the start of each server, as its last probe showed it
   std::optional<ServerIdentity> state_server_;
   std::set<InstanceKey> checked_;       // servers that the last check was about
   std::vector<InstanceKey> unchecked_;  // those that were new in the previous round
@@ -168,6 +172,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
   while (!self->stopped_) {
     self->update_logins();
+    self->forget_restarted_servers(*self->context_.discovery.topology());
     if (const auto reason = self->due_check()) {
       const auto settings = *reason;
       co_await check(self, settings);
@@ -193,10 +198,27 @@ asio::awaitable<void> ReadinessService::Impl::guard() {
   guarded_records_ = records;
   const auto changed = co_await guard_restarts(context_, settings_, state_server_);
   for (const auto& server : changed) {
-    settings_.erase(server);
-    checked_.erase(server);
-    last_topology_.reset();
+    forget_settings(server);
   }
+}
+
+void ReadinessService::Impl::forget_settings(const InstanceKey& server) {
+  settings_.erase(server);
+  checked_.erase(server);
+  last_topology_.reset();
+}
+
+// A restart replaces every setting with that of the option file.
+void ReadinessService::Impl::forget_restarted_servers(const Topology& topology) {
+  std::erase_if(processes_, [&](const auto& each) {
+    const auto index = topology.find(each.first);
+    const auto* const probe = index ? topology.node(*index).instance() : nullptr;
+    const bool is_outdated = probe == nullptr || !is_same_start(probe->started, each.second);
+    if (is_outdated) {
+      forget_settings(each.first);
+    }
+    return is_outdated;
+  });
 }
 
 // A server is read again when it begins or ceases to refuse new logins, or its privileges change.
@@ -205,9 +227,7 @@ void ReadinessService::Impl::update_logins() {
   for (const auto& [server, grants_hash] : context_.monitor.take_changed_logins()) {
     const auto known = settings_.find(server);
     if (known != settings_.end() && !(known->second && known->second->grants_hash == grants_hash)) {
-      settings_.erase(known);
-      checked_.erase(server);
-      last_topology_.reset();
+      forget_settings(server);
     }
   }
 }
@@ -316,6 +336,7 @@ asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& fact
 }
 
 asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection& selection, Settings settings) {
+  forget_restarted_servers(*context_.discovery.topology());
   auto servers = servers_to_read(selection, settings);
   while (is_asking_ && !servers.empty()) {
     [[maybe_unused]] const auto [code] = co_await turn_.async_wait(token);
@@ -336,6 +357,9 @@ asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection
     }
     settings_.insert_or_assign(server, std::move(answer));
     read_at_[server] = steady_clock::now();
+    if (const auto index = selection.topology->find(server); index && selection.topology->node(*index).instance()) {
+      processes_[server] = selection.topology->node(*index).instance()->started;
+    }
   }
   next_guard_ = {};
 }

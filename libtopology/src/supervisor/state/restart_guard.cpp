@@ -74,10 +74,11 @@ GuardChanges update_starts(Context& context, const SettingsByServer& settings,
     const bool is_guarded = is_wanted(cluster, context, view, state_server);
     for (const auto& key : record.members) {
       const auto read = settings.find(key);
+      const auto probe = context.live_probe(key);
       if (!is_guarded && record.start_of(key).is_guarded) {
         changes.end.push_back(key);
-      } else if (is_guarded && read != settings.end() && read->second) {
-        store_start(record, wanted_start(record.start_of(key), *read->second));
+      } else if (is_guarded && probe && read != settings.end() && read->second) {
+        store_start(record, wanted_start(record.start_of(key), *probe, *read->second));
         if (record.start_of(key).is_guarded && !read->second->starts_super_read_only) {
           changes.begin.emplace_back(cluster.id, key);
         }
