@@ -82,7 +82,7 @@ TEST_CASE("The successor of a recovery gets the id while the old master still lo
   Fleet fleet;
   fleet.add("db1").add("db2", "db1").add("db3", "db1");
   (void)fleet.build();
-  fleet.inputs.successors["c1"] = key("db2");
+  fleet.inputs.roles["c1"] = {key("db2"), {key("db1")}};
   CHECK(cluster(fleet.build(), "db1").id == "c1");  // the promotion has not been seen yet
   SECTION("it is seen") {
     fleet.add("db2");
@@ -96,14 +96,20 @@ TEST_CASE("The successor of a recovery gets the id while the old master still lo
     CHECK(cluster(fleet.build(), "db2").id == "c1");
     CHECK(cluster(fleet.look_again().build(), "db2").id == "c1");
   }
-  SECTION("another server has become the master meanwhile") {
+  SECTION("it has failed, and an operator has promoted another member") {
     die(fleet, "db1");
-    fleet.add("db3");
-    (void)fleet.build();
     fleet.add("db2");
+    (void)fleet.build();
+    die(fleet, "db2");
+    fleet.add("db3");
     CHECK(cluster(fleet.look_again().build(), "db3").id == "c1");
   }
-  CHECK(fleet.inputs.successors.empty());
+  SECTION("it has failed, and the old master returns writable") {
+    fleet.add("db2");
+    (void)fleet.build();
+    die(fleet, "db2");
+    CHECK(cluster(fleet.look_again().build(), "db2").id == "c1");
+  }
 }
 
 TEST_CASE("In a planned takeover the id goes to the new master when it becomes writable") {

@@ -263,7 +263,7 @@ TEST_CASE("A successor's stopped channel from its old master is no edge") {
     return topology_test::cluster(built, "db3").name;
   };
   CHECK(master_of_db3() == "db1:3306");
-  inputs.former_sources[key("db2")] = key("db1");
+  inputs.roles["shop"] = {key("db2"), {key("db1")}};
   CHECK(master_of_db3() == "db2:3306");
   topology_test::Fleet::replicate(fleet["db1"], "db2");
   CHECK(master_of_db3() == "db2:3306");
@@ -275,5 +275,4 @@ TEST_CASE("A successor's stopped channel from its old master is no edge") {
     fleet["db2"].read_only = true;
   }
   CHECK(master_of_db3() == "db1:3306");
-  CHECK(inputs.former_sources.empty());
 }

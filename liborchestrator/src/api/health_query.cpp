@@ -45,11 +45,6 @@ bool expects_writes(const Call& call, const topology::Cluster& cluster, Protecti
   return !is_copy && !is_spare && call.settings->recovers_master(cluster);
 }
 
-// The cluster's id, and so its record, stays with a former master until the successor is seen writable.
-bool is_replaced_cluster(const Call& call, const topology::Cluster& cluster, Protection recorded) {
-  return recorded == Protection::none && call.services.recoveries.successor_of(call.topology->node(cluster.root).key());
-}
-
 // Such as a cluster that no filter names any more, or whose last server is down.
 std::vector<topology::ClusterId> unlisted_clusters(const Call& call, const FailoverReadiness::Clusters& listed,
                                                    const ProtectionRecords& records) {
@@ -61,7 +56,7 @@ std::vector<topology::ClusterId> unlisted_clusters(const Call& call, const Failo
   for (const auto& cluster : call.topology->clusters()) {
     const auto recorded = recorded_protection(records, cluster.id);
     if (!known.contains(cluster.id) && expects_writes(call, cluster, recorded) &&
-        !is_replaced_cluster(call, cluster, recorded)) {
+        !call.services.recoveries.successor_of(call.topology->node(cluster.root).key())) {
       unlisted.push_back(cluster.id);
     }
   }
@@ -111,7 +106,7 @@ std::vector<HealthVerdict> judge_clusters(const Call& call, FailoverReadiness::C
     auto& own = facts[cluster.id];
     own.recorded = recorded_protection(records, cluster.id);
     own.expects_writes = expects_writes(call, cluster, own.recorded);
-    own.is_replaced = is_replaced_cluster(call, cluster, own.recorded);
+    own.is_replaced = call.services.recoveries.successor_of(fleet.node(cluster.root).key()).has_value();
     for (auto& member : readiness.members) {
       const auto node = member.problem.empty() ? std::nullopt : fleet.find(member.key);
       if (node && (own.is_replaced || fleet.node(*node).matches([&](const auto& name) {

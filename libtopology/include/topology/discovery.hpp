@@ -194,12 +194,8 @@ class Discovery {
 
   // Gives a cluster the alias that it claims (Cluster::claimed_alias), unless a user has set that alias by hand.
   void grant_claimed_alias(const Cluster& cluster);
-  // The server has been promoted: the cluster's id and alias go to it, even while the old master looks writable.
-  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
-  // The successor still has its stopped channel from the old master. See TopologyInputs::former_sources.
-  void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
-  // A recovery has replaced `deposed`. If it is unreachable, it no longer counts as promoted in the place of `master`.
-  void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
+  // What the cluster's stored record says; nothing if it names no writer. A Supervisor sets this.
+  void set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles);
 
   // From the next probe on, the selected channels become Instance::outside_channels: their sources are not discovered,
   // and do not join the cluster. A Supervisor sets this. May be empty.

@@ -49,7 +49,7 @@ struct Node {
   // Multi-source replicas that have this as one of extra_masters, by key.
   std::vector<NodeIndex> extra_replicas{};
   GtidSuspicion gtid_suspicion{};
-  std::optional<NodeIndex> former_source{};  // in place of `master`; see TopologyInputs::former_sources
+  std::optional<NodeIndex> former_source{};  // in place of `master`; see RecordedRoles
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return observation->key; }
   // Null until the instance was measured once.
@@ -81,6 +81,16 @@ struct Cluster {
 };
 
 class Topology;
+
+// The tree below `writer` has the cluster's id, unless that server takes no writes and a member other than an old
+// master does. A channel from the writer to an old master is no edge if the writer has failed, or takes writes and has
+// stopped its receiver.
+struct RecordedRoles {
+  InstanceKey writer;
+  std::vector<InstanceKey> old_masters;
+
+  friend bool operator==(const RecordedRoles&, const RecordedRoles&) = default;
+};
 
 // What the picture is made from: observations, and what remember() kept of the picture before.
 struct TopologyInputs {
@@ -118,11 +128,8 @@ struct TopologyInputs {
     bool is_overruled = false;  // by an inherited alias
   };
   std::unordered_map<ClusterId, DetectedAlias> detected_aliases{};
-  // Servers that a recovery has promoted. Each gets the id once it is seen writable, even if the old master is too.
-  std::unordered_map<ClusterId, InstanceKey> successors{};
-  // The old master of each successor that still has its channel. That channel is no edge while the successor is
-  // writable and its receiver is stopped. remember() drops an entry when that ends.
-  std::unordered_map<InstanceKey, InstanceKey> former_sources{};
+  // What the stored record of each cluster says. It outranks what is inferred from the observations.
+  std::unordered_map<ClusterId, RecordedRoles> roles{};
 
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.

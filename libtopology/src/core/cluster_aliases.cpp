@@ -169,7 +169,9 @@ void claim_alias_of_origin(std::vector<Cluster>& clusters) {
 void assign_aliases(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   std::map<std::string, std::vector<Cluster*>> claimants;
   for (auto& cluster : clusters) {
-    const auto alias = wanted_alias(cluster, nodes, inputs);
+    const bool is_replaced = is_old_master(inputs, origin_of(cluster.id), nodes[cluster.root].key());
+    const auto alias =
+        is_replaced && !inputs.alias_overrides.contains(cluster.id) ? "" : wanted_alias(cluster, nodes, inputs);
     if (alias.empty()) {
       cluster.alias = cluster.name;
     } else {

@@ -30,6 +30,7 @@ struct Claim {
   ClusterId id;
   ClusterIndex cluster = 0;
   bool has_master = false;  // the master goes on here, or a former member of the cluster has become the master
+  bool has_writer = false;  // the root is the recorded writer
   std::size_t count = 0;    // members that had the id, or that of a branch
   bool had_master = false;  // the master was here, though it cannot be written to
   std::size_t reachable = 0;
@@ -39,7 +40,7 @@ struct Claim {
 // Of an id and its branch that speak for one cluster with the same members, the shorter one is the cluster's own.
 bool is_heavier(const Claim& left, const Claim& right) {
   const auto by_weight = [](const Claim& claim) {
-    return std::tuple(claim.has_master, claim.count, claim.had_master, claim.reachable);
+    return std::tuple(claim.has_master, claim.has_writer, claim.count, claim.had_master, claim.reachable);
   };
   return by_weight(left) == by_weight(right)
              ? std::tuple(left.smallest, left.id.size()) < std::tuple(right.smallest, right.id.size())
@@ -56,6 +57,9 @@ class IdAssignment {
         holders_[id].insert(nodes[index].cluster);
       }
     }
+    for (ClusterIndex index = 0; index < clusters.size(); ++index) {
+      roots_.emplace(nodes[clusters[index].root].key(), index);
+    }
     for (const auto& [id, holders] : holders_) {
       if (const auto origin = origin_of(id); !origin.empty()) {
         branches_[origin].insert(holders.begin(), holders.end());
@@ -64,16 +68,6 @@ class IdAssignment {
   }
 
   void run() {
-    for (const auto& [id, successor] : inputs_.successors) {
-      const auto is_its_master = [&id = id, &key = successor, this](const Cluster& cluster) {
-        return nodes_[cluster.root].key() == key && may_succeed(cluster.root, id);
-      };
-      const auto cluster = std::ranges::find_if(clusters_, is_its_master);
-      if (cluster != clusters_.end() && cluster->id.empty()) {
-        cluster->id = id;
-        used_.insert(id);
-      }
-    }
     for (const auto& claim : sorted_claims()) {
       auto& cluster = clusters_[claim.cluster];
       if (cluster.id.empty() && used_.insert(claim.id).second) {
@@ -114,23 +108,29 @@ class IdAssignment {
     return master != inputs_.masters.end() && master->second == nodes_[root].key() && known_id(root) == id;
   }
 
-  // And may be written to.
-  bool keeps_master(const ClusterId& id, ClusterIndex index) const {
-    return had_master(id, index) && standing_of(nodes_, clusters_[index].root) != Standing::lost;
+  // The cluster whose root is the recorded writer of the id.
+  std::optional<ClusterIndex> writers_cluster(const ClusterId& id) const {
+    const auto roles = inputs_.roles.find(id);
+    const auto found = roles == inputs_.roles.end() ? roots_.end() : roots_.find(roles->second.writer);
+    return found == roots_.end() ? std::nullopt : std::optional(found->second);
   }
 
-  // A successor that has failed needs the cluster's record, in order to be made writable or replaced.
-  bool may_succeed(NodeIndex successor, const ClusterId& id) const {
-    const auto& node = nodes_[successor];
-    return standing_of(nodes_, successor) == Standing::serving ||
-           ((node.observation->check.last_check_valid || !node.replicas.empty()) && !id.empty() &&
-            known_id(successor) == id && std::ranges::none_of(holders_.at(id), [&](ClusterIndex holder) {
-              // The probe of a silent predecessor may not have timed out yet.
-              const auto& own = node.observation->check;
-              const auto root = clusters_[holder].root;
-              return standing_of(nodes_, root) == Standing::serving &&
-                     (own.last_check_valid || nodes_[root].observation->check.last_seen > own.last_seen);
-            }));
+  // The writer has no replica, and either does not answer or its members follow a server that an operator has promoted.
+  bool is_deserted(const ClusterId& id, ClusterIndex index) const {
+    const auto& writer = nodes_[clusters_[index].root];
+    const auto is_followed = [&](ClusterIndex other) {
+      return !nodes_[clusters_[other].root].replicas.empty() &&
+             !is_old_master(inputs_, id, nodes_[clusters_[other].root].key());
+    };
+    return writer.replicas.empty() &&
+           (!writer.observation->check.last_check_valid || std::ranges::any_of(holders_.at(id), is_followed));
+  }
+
+  // The master of the id is the cluster's root, and may be written to.
+  bool keeps_master(const ClusterId& id, ClusterIndex index) const {
+    const auto writers = writers_cluster(id);
+    return (writers ? writers == index : had_master(id, index)) &&
+           standing_of(nodes_, clusters_[index].root) != Standing::lost;
   }
 
   // A cluster that split off may still take its origin's place: while that one's master has not been seen writable
@@ -147,9 +147,11 @@ class IdAssignment {
   }
 
   void add_claims(const ClusterId& id, const std::set<ClusterIndex>& holders, std::vector<Claim>& claims) const {
-    const bool is_kept =
-        std::any_of(holders.begin(), holders.end(), [&](ClusterIndex holder) { return keeps_master(id, holder); });
     auto claimants = holders;
+    if (const auto writers = writers_cluster(id)) {
+      claimants.insert(*writers);
+    }
+    const bool is_kept = std::ranges::any_of(claimants, [&](ClusterIndex each) { return keeps_master(id, each); });
     const auto branches = branches_.find(id);
     if (!is_kept && branches != branches_.end()) {
       std::copy_if(branches->second.begin(), branches->second.end(), std::inserter(claimants, claimants.end()),
@@ -168,7 +170,9 @@ class IdAssignment {
     claim.had_master = is_of_cluster && had_master(of_root, index);
     // A master that speaks for its branch's id, even before it is checked, also speaks for the older one.
     const bool may_serve = standing_of(nodes_, cluster.root) == Standing::serving || keeps_master(of_root, index);
-    claim.has_master = is_kept ? keeps_master(id, index) : is_of_cluster && may_serve;
+    claim.has_master = is_kept ? keeps_master(id, index)
+                               : is_of_cluster && may_serve && !is_old_master(inputs_, id, nodes_[cluster.root].key());
+    claim.has_writer = writers_cluster(id) == index && !is_deserted(id, index);
     for (const auto member : cluster.members) {
       const auto& known = known_id(member);
       if (known == id || is_branch_of(known, id)) {
@@ -218,6 +222,7 @@ class IdAssignment {
   const TopologyInputs& inputs_;
   std::map<ClusterId, std::set<ClusterIndex>> holders_;   // where the instances are that had an id
   std::map<ClusterId, std::set<ClusterIndex>> branches_;  // and those that had the id of a branch of it
+  std::unordered_map<InstanceKey, ClusterIndex> roots_;
   std::set<ClusterId> used_;
 };
 
@@ -230,6 +235,11 @@ ClusterId origin_of(const ClusterId& id) {
 
 bool have_common_origin(const ClusterId& one, const ClusterId& other) {
   return one.substr(0, one.find(branch_mark)) == other.substr(0, other.find(branch_mark));
+}
+
+bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server) {
+  const auto roles = inputs.roles.find(id);
+  return roles != inputs.roles.end() && std::ranges::count(roles->second.old_masters, server) > 0;
 }
 
 void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {

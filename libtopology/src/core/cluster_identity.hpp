@@ -15,4 +15,7 @@ void name_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& node
 // The id of the cluster that one split off from; "" when it did not.
 [[nodiscard]] ClusterId origin_of(const ClusterId& id);
 
+// Whether the record of that cluster lists the server as an old master.
+[[nodiscard]] bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server);
+
 }  // namespace topology

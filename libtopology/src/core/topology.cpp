@@ -78,7 +78,7 @@ bool serves(const Node& node) {
 
 void TopologyInputs::remember(const Topology& topology) {
   splits.clear();
-  const auto earlier_masters = std::exchange(masters, {});
+  masters.clear();
   errant_gtids.clear();
   for (const auto& node : topology.nodes()) {
     cluster_ids[node.key()] = topology.cluster_of(node).id;
@@ -103,16 +103,6 @@ void TopologyInputs::remember(const Topology& topology) {
       aliases.erase(cluster.id);
     }
   }
-  std::erase_if(former_sources, [&](const auto& each) {
-    const auto index = topology.find(each.first);
-    return !index || !topology.node(*index).former_source;
-  });
-  std::erase_if(successors, [&](const auto& promoted) {
-    const auto now = masters.find(promoted.first);
-    const auto before = earlier_masters.find(promoted.first);
-    return now == masters.end() || now->second == promoted.second ||
-           (before != earlier_masters.end() && before->second != now->second);
-  });
 }
 
 std::vector<RivalMaster> rival_masters(const Topology& topology) {

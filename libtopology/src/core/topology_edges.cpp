@@ -17,14 +17,22 @@ std::optional<NodeIndex> find_source(const InstanceKey& source, NodeIndex self, 
   return found == self ? std::nullopt : found;
 }
 
-bool is_former_source(const Node& node, const NodeByKey& by_key, const TopologyInputs& inputs) {
-  const auto former = inputs.former_sources.find(node.key());
-  const auto& channel = *node.instance()->primary_channel();
-  return former != inputs.former_sources.end() && !node.instance()->read_only && !is_started(channel.io_thread) &&
-         find_node(by_key, channel.source) == find_node(by_key, former->second);
+bool has_left_source(const Instance& writer) {
+  return !writer.read_only && !is_started(writer.primary_channel()->io_thread);
 }
 
-void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key, const TopologyInputs& inputs) {
+void cut_former_sources(std::vector<Node>& nodes, const NodeByKey& by_key, const TopologyInputs& inputs) {
+  for (const auto& [cluster, roles] : inputs.roles) {
+    const auto index = roles.old_masters.empty() ? std::nullopt : find_node(by_key, roles.writer);
+    auto* const writer = index ? &nodes[*index] : nullptr;
+    if (writer != nullptr && writer->master && has_left_source(*writer->instance()) &&
+        std::ranges::count(roles.old_masters, nodes[*writer->master].key()) > 0) {
+      writer->former_source = std::exchange(writer->master, std::nullopt);
+    }
+  }
+}
+
+void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key) {
   const auto* instance = node.instance();
   if (instance == nullptr) {
     return;
@@ -46,9 +54,6 @@ void find_upstreams(Node& node, NodeIndex self, const NodeByKey& by_key, const T
     if (is_new) {
       node.extra_masters.push_back(*source);
     }
-  }
-  if (node.master && is_former_source(node, by_key, inputs)) {
-    node.former_source = std::exchange(node.master, std::nullopt);
   }
 }
 
@@ -80,8 +85,9 @@ std::optional<NodeIndex> find_node(const NodeByKey& by_key, const InstanceKey& k
 
 void link_nodes(std::vector<Node>& nodes, const NodeByKey& by_key, const TopologyInputs& inputs) {
   for (NodeIndex index = 0; index < nodes.size(); ++index) {
-    find_upstreams(nodes[index], index, by_key, inputs);
+    find_upstreams(nodes[index], index, by_key);
   }
+  cut_former_sources(nodes, by_key, inputs);
   for (NodeIndex index = 0; index < nodes.size(); ++index) {
     auto& node = nodes[index];
     if (node.master) {

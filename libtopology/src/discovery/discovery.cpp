@@ -98,16 +98,8 @@ void Discovery::grant_claimed_alias(const Cluster& cluster) {
   fleet_->grant_claimed_alias(cluster);
 }
 
-void Discovery::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
-  fleet_->note_successor(cluster, successor);
-}
-
-void Discovery::note_former_source(const InstanceKey& successor, const InstanceKey& old_master) {
-  fleet_->note_former_source(successor, old_master);
-}
-
-void Discovery::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
-  fleet_->note_deposed(deposed, master);
+void Discovery::set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles) {
+  fleet_->set_roles(cluster, std::move(roles));
 }
 
 void Discovery::stretch_polls(double factor) {

@@ -72,9 +72,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void set_alias_overrides(std::unordered_map<ClusterId, std::string> aliases);
   void grant_claimed_alias(const Cluster& cluster);
   [[nodiscard]] std::vector<InstanceKey> unread_seeds() const;
-  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
-  void note_former_source(const InstanceKey& successor, const InstanceKey& old_master);
-  void note_deposed(const InstanceKey& deposed, const InstanceKey& master);
+  void set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles);
   void stretch_polls(double factor) { poll_stretch_ = std::max(1.0, factor); }
   void set_boundary(ClusterBoundary boundary) { boundary_ = std::move(boundary); }
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);
@@ -159,6 +157,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void sweep_once();
   std::vector<std::shared_ptr<const Observation>> shown_observations() const;
   void follow_renamed_masters();
+  void correct_last_probes(const RecordedRoles& roles);
   double jitter() { return std::uniform_real_distribution<>(0.0, 1.0)(random_); }
 
   boost::asio::any_io_executor executor_;

@@ -92,25 +92,38 @@ std::vector<InstanceKey> Fleet::unread_seeds() const {
   return seeds;
 }
 
-void Fleet::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
-  inputs_.successors[cluster] = successor;
-  inputs_.cluster_ids[successor] = cluster;  // it may have got another id while it was down
-  picture_is_old_ = true;
+// The last probe of an unreachable server may be older than the promotion.
+void Fleet::correct_last_probes(const RecordedRoles& roles) {
+  const auto unreachable = [this](const InstanceKey& server) {
+    const auto entry = find(server);
+    const bool has_failed = entry && entry->measured() && !entry->observation->check.last_check_valid;
+    return has_failed ? entry : nullptr;
+  };
+  for (const auto& old_master : roles.old_masters) {
+    if (const auto old = unreachable(old_master); old && resolved(old->observation->left_master) == roles.writer) {
+      auto now = std::make_shared<Observation>(*old->observation);
+      now->left_master = {};
+      old->observation = std::move(now);
+      picture_is_old_ = true;
+    }
+    const auto is_outdated = [&](const ReplicationChannel& channel) { return resolved(channel.source) == old_master; };
+    if (const auto writer = unreachable(roles.writer);
+        writer && std::ranges::any_of(writer->observation->instance->channels, is_outdated)) {
+      amend(roles.writer, [&](Instance& instance) { std::erase_if(instance.channels, is_outdated); });
+    }
+  }
 }
 
-void Fleet::note_former_source(const InstanceKey& successor, const InstanceKey& old_master) {
-  picture_is_old_ = inputs_.former_sources.emplace(successor, old_master).second || picture_is_old_;
-}
-
-void Fleet::note_deposed(const InstanceKey& deposed, const InstanceKey& master) {
-  const auto entry = find(deposed);
-  if (!entry || entry->observation->check.last_check_valid || resolved(entry->observation->left_master) != master) {
+void Fleet::set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles) {
+  if (!roles) {
+    picture_is_old_ = inputs_.roles.erase(cluster) > 0 || picture_is_old_;
     return;
   }
-  auto now = std::make_shared<Observation>(*entry->observation);
-  now->left_master = {};
-  entry->observation = std::move(now);
-  picture_is_old_ = true;
+  correct_last_probes(*roles);
+  if (auto& known = inputs_.roles[cluster]; known != *roles) {
+    known = std::move(*roles);
+    picture_is_old_ = true;
+  }
 }
 
 void Fleet::amend(const InstanceKey& key, const std::function<void(Instance&)>& change) {

@@ -96,11 +96,6 @@ void Controller::begin_due_repairs(const ClusterState& state) {
   const auto& topology = *state.view.topology;
   for (auto& repair : plan(state)) {
     const auto& server = repair.point.instance;
-    // An unfinished promotion, perhaps of an earlier leader.
-    if (repair.changes && repair.point.kind == ReadinessPoint::Kind::lost_history &&
-        serving_master(topology, state.cluster) == nullptr) {
-      context_.discovery.note_successor(state.cluster.id, server);
-    }
     if (state.readings.is_in_flux && is_urgent(repair, state) && attempts_.error_of(repair).empty()) {
       context_.jobs->give_way_to(JobList::UrgentWork::repair, state.cluster.id, state.intent.master);
     }
@@ -238,6 +233,7 @@ asio::awaitable<OperationResult> Controller::run(operations::Request request) {
 std::vector<ReadinessPoint> Controller::points(const Cluster& cluster, const FleetView& view) const {
   std::vector<ReadinessPoint> points;
   const auto state = state_of(cluster, view);
+  const auto& topology = *state.view.topology;
   for (auto& repair : plan(state)) {
     if (!repair.is_readiness_point() || (repair.activity == Activity::repair && is_on_server(hold_on(repair, state)))) {
       continue;

@@ -50,6 +50,14 @@ void probe_last_replicas(const Node& master, const FleetView& view, Discovery& d
   }
 }
 
+// The failure detector does not watch a master without replicas, and so does not report its return.
+void probe_lone_writer(const ClusterRecord& record, const FleetView& view, Discovery& discovery) {
+  const auto* const writer = view.find(record.last_writer());
+  if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
+    discovery.discover_later(writer->key());
+  }
+}
+
 bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
   const auto* const writer = view.find(record.last_writer());
   return writer != nullptr && writer->observation->check.last_check_valid && writer->instance()->read_only;
@@ -102,7 +110,7 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
     record.successor.reset();
     record.has_former_source = record.has_former_source && master->former_source;
     follow_members(record.members, cluster, *view.topology);
-    keeper_.index_members(cluster.id);
+    keeper_.announce(cluster.id);
     follow_stream(record, *master, view, context_.policy);
   }
   if (record.last_writer() == master->key()) {
@@ -178,7 +186,7 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
   records_[cluster.id] =
       updated(std::move(record), topology, master, inspection_->events_of(master.key()), is_changing);
   follow_stream(records_[cluster.id], master, view, context_.policy);
-  keeper_.index_members(cluster.id);
+  keeper_.announce(cluster.id);
 }
 
 // The next update_master() takes the rest from the server.
@@ -199,7 +207,7 @@ void RecordUpdates::confirm(const ClusterId& cluster, const Node& writer, const 
   record.holders = {};
   record.departed.clear();
   ++record.term_number;
-  context_.discovery.note_successor(cluster, writer.key());
+  keeper_.announce(cluster);
   context_.wake();
 }
 
@@ -214,27 +222,6 @@ void RecordUpdates::fence_abandoned_masters(const Cluster& cluster, const Node& 
                            old.successor, old.key);
       context_.fence_list->add({old});
     }
-  }
-}
-
-// After a failure or an election just after a promotion, the topology may leave the cluster's id with the old master.
-void RecordUpdates::keep_id_with_writer(const ClusterId& cluster, const FleetView& view) {
-  const auto& record = view.record_of(cluster);
-  const auto& topology = *view.topology;
-  const auto index = topology.find(record.last_writer());
-  const auto* const writer = index ? &topology.node(*index) : nullptr;
-  if (writer != nullptr && writer->replicas.empty() && !writer->observation->check.last_check_valid) {
-    context_.discovery.discover_later(writer->key());  // the detector does not tell of its return
-  }
-  if (writer == nullptr || writer->master || view.record_of(topology.cluster_of(*writer).id).names_writer() ||
-      (!writer->observation->check.last_check_valid && writer->replicas.empty())) {
-    return;
-  }
-  const auto clusters = topology.clusters();
-  const auto holder = std::ranges::find(clusters, cluster, &Cluster::id);
-  if (record.successor || (holder != clusters.end() &&
-                           context_.fence_list->role_of(topology.node(holder->root).key()) >= MasterRole::old)) {
-    context_.discovery.note_successor(cluster, writer->key());
   }
 }
 
@@ -268,7 +255,7 @@ void RecordUpdates::check_holders(const FleetView& view) {
     distrust_first_probes(record, *earlier, view);
     reviews_->check_retired(cluster, view);
     if (!context_.activities.must_wait(Work::record_update, cluster)) {
-      keep_id_with_writer(cluster, view);
+      probe_lone_writer(record, view, context_.discovery);
       follow_interrupted_replicas(record, view);
     }
     if (!context_.activities.is_idle(cluster) ||
@@ -308,7 +295,7 @@ void RecordUpdates::record_members(const InstanceKey& server) {
   if (master != nullptr && !context_.activities.must_wait(Work::record_update, cluster.id) &&
       context_.fence_list->role_of(master->key()) < MasterRole::old) {
     follow_members(records_[cluster.id].members, cluster, *topology);
-    keeper_.index_members(cluster.id);
+    keeper_.announce(cluster.id);
   }
 }
 
@@ -362,8 +349,13 @@ void RecordUpdates::purge(const FleetView& view) {
   }
   if (const auto now = std::chrono::steady_clock::now(); now >= next_purge_) {
     next_purge_ = now + std::chrono::hours(1);
-    std::erase_if(records_,
-                  [&](const auto& each) { return std::ranges::count(clusters, each.first, &Cluster::id) == 0; });
+    std::erase_if(records_, [&](const auto& each) {
+      const bool is_gone = std::ranges::count(clusters, each.first, &Cluster::id) == 0;
+      if (is_gone) {
+        context_.discovery.set_roles(each.first, std::nullopt);
+      }
+      return is_gone;
+    });
   }
   std::erase_if(keeper_.notes(), [&](const auto& each) { return view.find(each.first) == nullptr; });
 }

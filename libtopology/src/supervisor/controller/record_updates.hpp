@@ -36,7 +36,6 @@ class RecordUpdates {
   void update_boundary(const Cluster& cluster, const FleetView& view);
   void fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view);
   void distrust_first_probes(const ClusterRecord& record, const Topology& earlier, const FleetView& view);
-  void keep_id_with_writer(const ClusterId& cluster, const FleetView& view);
 
   std::shared_ptr<MasterInspection> inspection_;
   std::shared_ptr<TermReviews> reviews_;

@@ -14,18 +14,6 @@ using std::chrono::steady_clock;
 
 namespace {
 
-// Until its promotion has ended, the topology shows a successor as the head of a cluster that has split off.
-OperationLocks locks_by_records(const operations::Request& request, const Context& context) {
-  auto locks = locks_of(request, *context.discovery.topology());
-  for (const auto& server : locks.shared) {
-    const auto* const recorded = context.keeper->record_of(server);
-    if (recorded != nullptr && recorded->second.last_writer() == server) {
-      locks.clusters.insert(recorded->first);
-    }
-  }
-  return locks;
-}
-
 // Automatic work would supersede an operation that was interrupted on its server, which is therefore resumed first.
 bool awaits_undo(const PlannedJob& job, const std::list<JobList::JobPtr>& jobs) {
   const auto found = std::ranges::find_if(jobs, [&](const auto& other) {
@@ -103,7 +91,7 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
     if (!is_loaded_) {
       co_await resume_interrupted();
     }
-    job->locks = locks_by_records(request, context_);
+    job->locks = locks_of(request, *context_.discovery.topology());
     if (context_.is_stopped || !is_loaded_) {
       co_return Error{.code = Errc::busy,
                       .context = context_.is_stopped ? "this node no longer leads" : "the state cannot be read",

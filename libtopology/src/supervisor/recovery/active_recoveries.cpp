@@ -158,64 +158,9 @@ bool ActiveRecoveries::has_just_recovered() const noexcept {
 
 void ActiveRecoveries::record_takeover(const Finding& master, const InstanceKey& successor) {
   activities_.record_change(successor).is_promotion = true;
-  context_.discovery.note_successor(master.cluster.id, successor);
   context_.fence_list->add_demoted(master.cluster.id, master.key, successor);
   latest_success_ = steady_clock::now();
   context_.wake();
-}
-
-// A deposed master that was once promoted in the successor's place is no rival of it. Any other such server is.
-void ActiveRecoveries::note_successor(const ClusterId& cluster, const InstanceKey& successor) {
-  context_.discovery.note_successor(cluster, successor);
-  for (const auto& old : context_.fence_list->all()) {
-    if (old.cluster_id == cluster && old.is_replaced) {
-      context_.discovery.note_deposed(old.key, successor);
-    }
-  }
-}
-
-void ActiveRecoveries::keep_ids_with_successors(const Topology& topology) {
-  const auto takes_writes = [&](NodeIndex index) {
-    const auto& node = topology.node(index);
-    return node.observation->check.last_check_valid && !node.instance()->read_only && !node.instance()->is_replica();
-  };
-  for (const auto& old : context_.fence_list->all()) {
-    const auto former = topology.find(old.key);
-    const auto successor = topology.find(old.successor);
-    if (!old.was_master || !old.is_replaced || old.is_settled || !former || !successor ||
-        activities_.must_wait(Work::old_master_check, old.cluster_id)) {
-      continue;
-    }
-    const auto& cluster = topology.cluster_of(topology.node(*former));
-    if (cluster.id == old.cluster_id && cluster.root == *former && !takes_writes(*former) && takes_writes(*successor) &&
-        old.has_same_successor(topology)) {
-      note_successor(old.cluster_id, old.successor);
-    }
-  }
-}
-
-void ActiveRecoveries::detach_lost_successors() {
-  auto& discovery = context_.discovery;
-  for (const auto& old : context_.fence_list->all()) {
-    if (old.is_replaced) {  // its probe may have failed only after the recovery
-      discovery.note_deposed(old.key, old.successor);
-    }
-    const auto is_outdated = [&](const ReplicationChannel& channel) {
-      return discovery.resolved(channel.source) == old.key;
-    };
-    const auto seen = old.was_master && old.is_replaced ? discovery.observation(old.successor) : nullptr;
-    if (!seen || !seen->instance || !seen->instance->is_replica() ||
-        std::ranges::none_of(seen->instance->channels, is_outdated)) {
-      continue;
-    }
-    if (!activities_.must_wait(Work::old_master_check, old.cluster_id) && context_.monitor.is_dead(old.successor)) {
-      note_successor(old.cluster_id, old.successor);
-      discovery.amend(old.successor, [&](Instance& successor) { std::erase_if(successor.channels, is_outdated); });
-    } else if (!old.is_demoted && context_.policy.recovery.promotion == recovery::Promotion::writable &&
-               !seen->instance->read_only && !is_started(seen->instance->primary_channel()->io_thread)) {
-      discovery.note_former_source(old.successor, old.key);
-    }
-  }
 }
 
 // ---- Running recoveries ---------------------------------------------------------------------------------------------
@@ -305,11 +250,6 @@ asio::awaitable<bool> ActiveRecoveries::await_automatic_attempt(ClusterId cluste
 }
 
 asio::awaitable<Result<RecoveryReport>> ActiveRecoveries::recover(Finding finding, RecoveryOrder order) {
-  // A successor that has failed at once may still head a cluster that has split off, and lacks the write term.
-  if (const auto* const recorded = context_.keeper->record_of(finding.key);
-      recorded != nullptr && recorded->second.last_writer() == finding.key) {
-    finding.cluster.id = recorded->first;
-  }
   const bool has_waited = co_await await_automatic_attempt(finding.cluster.id);
   if (const auto successor = context_.fence_list->successor_of(finding.key); has_waited && successor) {
     co_return make_error(Errc::canceled, format("{} has been replaced by {} meanwhile", finding.key, *successor));
@@ -363,7 +303,13 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   bool has_ended = false;
   recovery.on_deposed = [self, &finding](const std::vector<DeposedMaster>& servers) {
     self->context_.fence_list->add(servers);
-    self->adopt_new_term(finding);
+    self->context_.keeper->announce(finding.cluster.id);
+    // The rest of the failover may wait for a silent replica, which a review can retire meanwhile.
+    if (self->activities_.role_of(finding.key) == MasterRole::being_replaced &&
+        self->context_.fence_list->successor_of(finding.key) ==
+            self->context_.view().record_of(finding.cluster.id).last_writer()) {
+      self->activities_.recovery_in(finding.cluster.id)->keeps_writer = true;
+    }
   };
   recovery.on_claim_ended = [self, finding, is_automatic, &has_ended](const RecoveryReport& report) {
     has_ended = true;
@@ -382,16 +328,6 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   if (waiter) {
     waiter->report = std::move(report);
     waiter->ended.cancel();
-  }
-}
-
-// The rest of the failover may wait for a silent replica, which a review can retire meanwhile.
-void ActiveRecoveries::adopt_new_term(const Finding& finding) {
-  const auto term = context_.keeper->find(finding.key);
-  if (term && activities_.role_of(finding.key) == MasterRole::being_replaced &&
-      context_.fence_list->successor_of(finding.key) == term->writer) {
-    note_successor(finding.cluster.id, term->writer);
-    activities_.recovery_in(finding.cluster.id)->keeps_writer = true;
   }
 }
 
@@ -443,9 +379,6 @@ void ActiveRecoveries::ended(const Finding& finding, const RecoveryReport& repor
       report.successful() && is_automatic && kind_of(finding) == RecoveredKind::read_only_master && seen &&
       is_same_start(seen->started, context_.view().record_of(finding.cluster.id).started)) {
     activities_.reopened_at[finding.key] = steady_clock::now();
-  }
-  if (report.successful() && kind_of(finding) == RecoveredKind::master) {
-    note_successor(finding.cluster.id, *report.successor);
   }
   if (report.end != RecoveryEnd::unfinished) {
     unfinished_attempts_.erase(finding.cluster.id);

@@ -28,12 +28,6 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
 
   // Whether a recovery has ended so recently that the topology may not show the new master's replicas yet.
   [[nodiscard]] bool has_just_recovered() const noexcept;
-  // A successor that is lost before its promotion has been probed and stored still appears to replicate from its
-  // predecessor. This corrects the topology, so that it is shown and replaced as the master.
-  void detach_lost_successors();
-  // After a restart or an election just after a failover, the stored topology may leave the cluster's id with the old
-  // master. This gives it to the successor, also in a cluster that has no write term.
-  void keep_ids_with_successors(const Topology& topology);
   // Whether an automatic recovery of the same kind and server has failed a short time ago.
   [[nodiscard]] bool is_backing_off(const Finding& finding) const;
   // Ends a backoff if the last attempt has been acknowledged, is no longer blocked, or lacked a server that is back.
@@ -64,9 +58,7 @@ class ActiveRecoveries : public std::enable_shared_from_this<ActiveRecoveries> {
   void resume(const UnfinishedRecovery& unfinished);
   [[nodiscard]] boost::asio::awaitable<bool> abandon(const UnfinishedRecovery& unfinished);
   [[nodiscard]] boost::asio::awaitable<bool> await_automatic_attempt(ClusterId cluster);
-  void note_successor(const ClusterId& cluster, const InstanceKey& successor);
   void ended(const Finding& finding, const recovery::RecoveryReport& report, bool is_automatic);
-  void adopt_new_term(const Finding& finding);
   void back_off(const Finding& finding, const recovery::RecoveryReport& report);
   [[nodiscard]] RecoveryPace::Evidence evidence_for(const Finding& finding) const;
 

@@ -1,6 +1,7 @@
 // Stores the records that have changed, and applies the events of the write terms to them.
 #include "supervisor/state/record_keeper.hpp"
 
+#include "core/cluster_identity.hpp"
 #include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
@@ -34,9 +35,7 @@ asio::awaitable<bool> RecordKeeper::load() {
     }
   }
   records_ = stored_;
-  for (const auto& each : stored_) {
-    index_members(each.first);
-  }
+  announce_all();
   is_loaded_ = true;
   co_return true;
 }
@@ -109,7 +108,7 @@ RecordKeeper::Done RecordKeeper::save() {
 }
 
 RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
-  index_members(cluster);
+  announce(cluster);
   while (writing_.contains(cluster)) {
     co_await wait_on(written_);
   }
@@ -122,7 +121,7 @@ RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
 }
 
 Command RecordKeeper::save_command(const ClusterId& cluster) {
-  index_members(cluster);
+  announce(cluster);
   file_notes();
   stored_[cluster].since = Time::max();  // the proposal may fail, so the next save() must find a difference
   return command_for(cluster, records_[cluster]);
@@ -150,7 +149,7 @@ RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(Me
 
 // ---- The write terms ------------------------------------------------------------------------------------------------
 
-void RecordKeeper::index_members(const ClusterId& cluster) {
+void RecordKeeper::announce(const ClusterId& cluster) {
   const auto add = [&](const InstanceKey& server) {
     const auto [first, last] = listed_in_.equal_range(server);
     if (std::none_of(first, last, [&](const auto& each) { return each.second == cluster; })) {
@@ -160,6 +159,19 @@ void RecordKeeper::index_members(const ClusterId& cluster) {
   const auto& record = records_[cluster];
   std::ranges::for_each(record.members, add);
   add(record.last_writer());
+  RecordedRoles roles{context_.discovery.resolved(record.last_writer()), {}};
+  std::ranges::copy_if(record.members, std::back_inserter(roles.old_masters), [&](const InstanceKey& member) {
+    const auto& old = note_on(notes_, member).deposed;
+    return old && old->is_replaced && old->was_master && member != record.last_writer();
+  });
+  const bool is_trusted = record.names_writer() && !record.is_unconfirmed();
+  context_.discovery.set_roles(cluster, is_trusted ? std::optional(std::move(roles)) : std::nullopt);
+}
+
+void RecordKeeper::announce_all() {
+  for (const auto& each : records_) {
+    announce(each.first);
+  }
 }
 
 std::vector<const ClusterRecords::value_type*> RecordKeeper::records_listing(const InstanceKey& server) const {
@@ -172,23 +184,16 @@ std::vector<const ClusterRecords::value_type*> RecordKeeper::records_listing(con
   return listing;
 }
 
-// During a promotion the topology splits the cluster, and the parts get other ids. The write term of a cluster in which
-// work is running therefore comes first, then the record under the server's present id, and then any that lists it.
+// A part that a promotion has split off has the cluster's id with a suffix.
 const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& server) const {
   const auto topology = context_.discovery.topology();
   const auto index = topology->find(server);
-  const auto own = index ? records_.find(topology->cluster_of(topology->node(*index)).id) : records_.end();
-  const auto* best = own != records_.end() && own->second.last_writer().is_valid() ? &*own : nullptr;
-  const auto rank = [&](const ClusterRecords::value_type& each) {
-    const bool is_own = own != records_.end() && &each == &*own;
-    // A master that is discovered before its replicas may leave a record under an id that its cluster does not keep.
-    const bool is_in_use = std::ranges::count(topology->clusters(), each.first, &Cluster::id) > 0;
-    return std::tuple(context_.activities.has_work(each.first), is_own, each.second.has_settings(), is_in_use);
-  };
-  for (const auto* const each : records_listing(server)) {
-    best = best == nullptr || best == each || rank(*each) > rank(*best) ? each : best;
+  for (auto id = index ? topology->cluster_of(topology->node(*index)).id : ""; !id.empty(); id = origin_of(id)) {
+    if (const auto found = records_.find(id); found != records_.end() && found->second.names_writer()) {
+      return &*found;
+    }
   }
-  return best;
+  return nullptr;
 }
 
 const ClusterRecords::value_type* RecordKeeper::begin_record(const InstanceKey& master) {

@@ -30,8 +30,10 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   // The record of the cluster that the server belongs to, also while a promotion splits that cluster in the topology.
   // Null until the cluster has been seen with a master.
   [[nodiscard]] const ClusterRecords::value_type* record_of(const InstanceKey& server) const;
-  // Lets record_of() find the present members of the cluster. Storing the record does so too.
-  void index_members(const ClusterId& cluster);
+  // Tells discovery the writer and the old masters of the cluster, and indexes its members. Storing the record does
+  // so too.
+  void announce(const ClusterId& cluster);
+  void announce_all();
   // The records as the store is known to have them.
   [[nodiscard]] const ClusterRecords& stored() const noexcept { return stored_; }
   // The command that stores the cluster's present record, for a proposal that must be atomic with others.
