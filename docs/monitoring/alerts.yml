@@ -142,6 +142,25 @@ groups:
         annotations:
           summary: "cluster {{ $labels.cluster }} has lost automatic failover; failover-readiness has the remedy"
 
+      # Every critical problem that no rule above selects.
+      - alert: OrchestratorClusterCritical
+        expr: >-
+          max by (job, cluster, aspect)
+          (orchestrator_cluster_problems{aspect!~"writes|fencing|protection",level="critical"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "cluster {{ $labels.cluster }} has a critical problem with its {{ $labels.aspect }}; status has the remedy"
+
+      - alert: OrchestratorStandbyBehind
+        expr: max by (job, cluster) (orchestrator_source_lag_seconds or orchestrator_guest_lag_seconds) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a channel across the boundary of cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
+
       - alert: OrchestratorClusterAtRisk
         expr: >-
           max by (job, cluster, aspect)

@@ -15,7 +15,7 @@ my %parts = (
   libkvstore => {uses => 'libnet', layers => 'include . http consul|etcd|kubernetes|zookeeper'},
   libtopology => {uses => 'libnet',
     layers => 'include core analysis|binlog|mysql control|discovery detection|model recovery cluster safety engine'
-      . ' operations operations/failover|operations/rejoin operations/rebuild policy supervisor/state supervisor/fence'
+      . ' operations operations/failover|operations/rejoin|operations/sites operations/rebuild policy supervisor/state supervisor/fence'
       . ' supervisor/inspection supervisor/recovery supervisor/operations supervisor/controller supervisor/health'
       . ' supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',

@@ -24,7 +24,7 @@ if(ORCHESTRATOR_SANITIZE OR NOT TARGET orchestrator_leader)
 endif()
 add_executable(simulate faults.cpp group.cpp judge.cpp judge_boundary.cpp judge_end.cpp judge_holds.cpp
   judge_losses.cpp judge_term.cpp judge_waits.cpp leader.cpp main.cpp node_process.cpp name_service.cpp run.cpp
-  saved_transactions.cpp schedule.cpp session.cpp)
+  saved_transactions.cpp schedule.cpp session.cpp site_judge.cpp)
 orchestrator_configure_target(simulate)
 target_include_directories(simulate PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
 target_link_libraries(simulate PRIVATE simulated_servers orchestrator_leader Boost::program_options)

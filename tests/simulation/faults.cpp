@@ -206,7 +206,9 @@ void Faults::run_command(const std::string& verb, const Hosts& hosts) {
   auto* const voter = group_.leading_voter();
   if (voter == nullptr) return;
   voter->process.post([voter, leader = voter->leader, verb, hosts] {
-    voter->process.spawn(verb == "remedies" ? Leader::follow_remedies(leader) : Leader::command(leader, verb, hosts));
+    voter->process.spawn(verb == "remedies"                                  ? Leader::follow_remedies(leader)
+                         : verb.ends_with("-site") || verb == "promote-both" ? Leader::change_site(leader, verb)
+                                                                             : Leader::command(leader, verb, hosts));
   });
 }
 

@@ -1,6 +1,8 @@
 // Elects leaders, and lets the followers watch the masters, as liborchestrator/src/node does.
 #include "group.hpp"
 
+#include <fmt/format.h>
+
 #include "configuration/loader.hpp"
 #include "core/pause.hpp"
 #include "leader.hpp"
@@ -27,6 +29,12 @@ orchestrator::Configuration configuration_of_setup(const WorldOptions& world, st
   if (world.has_reader) text.insert(1, R"("PublishStreamProcesses": ["true"],)");
   if (world.is_declared) text += world.has_timeout ? R"(, "Durability": "lose")" : R"(, "Durability": "wait")";
   text += world.rewinds ? R"(, "AutoRebuild": "rewind"}], "RebuildSaveDirectory": "saved"})" : "}]}";
+  if (world.has_two_sites) {
+    const auto aliases =
+        fmt::format(R"("^db[1-{}]": "shop", "^db[{}-5]": "west")", world.servers - 2, world.servers - 1);
+    for (const auto& [one, two] : {std::pair<std::string, std::string>(R"(".": "shop")", aliases), {"alias=shop", "*"}})
+      text.replace(text.find(one), one.size(), two);
+  }
   auto loaded =
       orchestrator::load_configuration({.paths = {}, .text = text}, [](std::string_view) { return std::nullopt; });
   if (!loaded.configuration) throw std::logic_error(orchestrator::report_of(loaded));

@@ -193,10 +193,41 @@ asio::awaitable<void> Leader::command(std::shared_ptr<Leader> self, std::string 
     co_return;
   }
   topology::operations::Request request(name == "switchover" ? "graceful-master-takeover-auto" : name, key);
-  if (name == "set-standby-source") request.value = key_of(self->group_.world.servers.size() - 1).to_string();
+  if (name == "set-standby-source")
+    request.value =
+        key_of(self->group_.world.options.has_two_sites ? 0 : self->group_.world.servers.size() - 1).to_string();
   if (servers.size() > 1) request.destination = key_of(servers[1]);
   const auto result = co_await self->supervisor_->run(std::move(request));
   self->log(name + ": " + result.report.message);
+}
+
+asio::awaitable<bool> Leader::operate(std::string name, topology::InstanceKey server, std::string value) {
+  if (!leads_) co_return false;
+  topology::operations::Request request(name, std::move(server));
+  request.value = std::move(value);
+  const auto result = co_await supervisor_->run(std::move(request));
+  log(name + ": " + result.report.message);
+  co_return result.report.end == topology::operations::End::done;
+}
+
+asio::awaitable<void> Leader::change_site(std::shared_ptr<Leader> self, std::string name) {
+  if (!self->leads_) co_return;
+  auto found = co_await self->supervisor_->readiness(std::nullopt, topology::supervisor::SettingsAge::recent);
+  if (!found) co_return;
+  std::erase_if(*found, [](const auto& each) { return each.cluster.alias != "shop" && each.cluster.alias != "west"; });
+  std::ranges::stable_sort(*found, {}, [](const auto& each) { return each.source.has_value(); });
+  if (found->size() != 2 || !found->back().source) co_return;
+  const auto primary = found->front().master;
+  const auto standby = found->back().master;
+  const std::string promote = "promote";
+  const std::string close = "set-standby-source";
+  const std::string none;
+  const auto source = standby.to_string();
+  if (!found->front().source) co_await self->operate(close, primary, source);
+  if (name == "promote-both") self->voter_.process.spawn(command(self, promote, {server_at(primary.hostname)}));
+  if (name == "close-site") co_return;
+  const bool is_promoted = co_await self->operate(promote, standby, none);
+  if (!is_promoted && name == "switch-site") co_await self->operate(promote, primary, none);
 }
 
 asio::awaitable<void> Leader::read_status(std::shared_ptr<Leader> self, std::shared_ptr<Status> status) {

@@ -24,6 +24,8 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   void stop();
 
   // A command of orchestrator-client, without overrides.
+  // Runs the operations of switch_site(), or with `promote-both` one promotion for each standby at the same time.
+  static boost::asio::awaitable<void> change_site(std::shared_ptr<Leader> self, std::string name);
   static boost::asio::awaitable<void> command(std::shared_ptr<Leader> self, std::string name,
                                               std::vector<Host> servers);
   static boost::asio::awaitable<void> read_status(std::shared_ptr<Leader> self, std::shared_ptr<Status> status);
@@ -41,6 +43,7 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   [[nodiscard]] std::string restoration() const override { return group_.restoration; }
 
  private:
+  boost::asio::awaitable<bool> operate(std::string name, topology::InstanceKey server, std::string value);
   // False if it is deposed first.
   boost::asio::awaitable<bool> await_quorum(Time delay);
   void observed(const topology::Observation& now, const topology::Observation* before);

@@ -24,7 +24,8 @@ constexpr auto finding_names =
                                      "needless-failover", "extra-writer",      "diverged-replica",
                                      "not-published",     "false-status",      "false-yes",
                                      "false-no",          "not-simulated",     "crash",
-                                     "reader-ahead",      "writable-standby",  "not-promoted"});
+                                     "reader-ahead",      "writable-standby",  "not-promoted",
+                                     "two-writing-sites"});
 
 // A documented limit, a justified wait, or a true claim.
 bool is_only_counted(std::string_view finding) {
@@ -121,11 +122,12 @@ std::string_view findings_in(std::string_view line, std::string_view mode) {
   return listed.substr(0, listed.find('|'));
 }
 
-// Only "wait" promises anything to a reader.
+// Only "wait" promises anything to a reader or to a second site.
 std::vector<ListedRun> runs_of(std::string_view line) {
   const auto schedule = parse_schedule(line.substr(0, line.find("=>")));
   std::vector<ListedRun> runs{{schedule, findings_in(line, "wait")}};
-  for (const auto mode : std::span(modes).subspan(schedule.world.has_reader ? modes.size() : 1))
+  const bool needs_wait = schedule.world.has_reader || schedule.world.has_two_sites;
+  for (const auto mode : std::span(modes).subspan(needs_wait ? modes.size() : 1))
     runs.push_back({in_mode(schedule, mode), findings_in(line, mode)});
   return runs;
 }
@@ -193,7 +195,7 @@ int run_program(int count, char** arguments) {
   add("only", po::value(&options.only)->value_name("NAME,..."), "only these findings are failures");
   add("bursts", po::bool_switch(&options.draws_bursts), "crowd the faults into one operation or recovery");
   add("with", po::value(&options.feature)->value_name("OPTION"),
-      "give each random schedule a reader, a standby or one mode");
+      "give each random schedule a reader, a standby, two sites or one mode");
   add("shrink", po::bool_switch(&options.shrinks), "simplify each failing schedule");
   add("check", po::value(&options.file)->value_name("FILE"),
       "compare each schedule of a file with its listed findings");

@@ -11,6 +11,7 @@
 
 #include "faults.hpp"
 #include "leader.hpp"
+#include "site_judge.hpp"
 #include "world/text.hpp"
 
 namespace simulation {
@@ -52,13 +53,14 @@ class Run {
         judge_(group_, std::bind_front(&Run::report, this)),
         faults_(group_, judge_, [this](const std::string& text) { trace("FAULT", text); }) {
     world.events.on_commit = std::bind_front(&Run::committed, this);
-    world.events.on_writable = std::bind_front(&Judge::made_writable, &judge_);
+    if (!has_two_sites()) world.events.on_writable = std::bind_front(&Judge::made_writable, &judge_);
     world.events.on_change = std::bind_front(&Run::changed, this);
   }
 
   [[noreturn]] void play(int output) {
     finish(output, [this] {
       if (world_.options.is_standby) return check_standby();
+      if (has_two_sites()) return check_sites();
       cause_faults();
       check_availability();
       judge_.check_certificates();
@@ -68,11 +70,14 @@ class Run {
   }
 
  private:
+  // Judge knows only one cluster, so SiteJudge takes its place.
+  [[nodiscard]] bool has_two_sites() const { return world_.options.has_two_sites; }
+
   // Writes one line for each finding, and the hash in the last. Nothing is destroyed: see NodeProcess.
   [[noreturn]] void finish(int output, const std::function<void()>& work) {
     try {
       work();
-      judge_.check_certificates();
+      if (!has_two_sites()) judge_.check_certificates();
     } catch (const NotSimulated& error) {
       report("not-simulated", error.what());
     } catch (const std::exception& error) {
@@ -99,6 +104,10 @@ class Run {
 
   void committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
     if (world_.is_source(server)) return;
+    if (has_two_sites()) {
+      if (std::exchange(last_committer_, server) != server) trace("client", "commits on " + name_of(server));
+      return site_judge_.committed(server, transaction);
+    }
     if (std::exchange(last_committer_, server) != server ||
         !judge_.has_committed_since(world_.now - schedule_.pace - 1s)) {
       trace("client", "commits on " + name_of(server));
@@ -109,13 +118,15 @@ class Run {
   void changed(const Session& session, const std::string& statement) {
     trace(name_of(session.server) + ">",
           statement + (session.error == 0 ? "" : fmt::format(": error {}", session.error)));
-    judge_.note_statement(session, statement);
-    judge_.note_ackers();
+    if (!has_two_sites()) {
+      judge_.note_statement(session, statement);
+      judge_.note_ackers();
+    }
     if (session.client >= first_node) count(Event::Trigger::statement);
   }
 
   void stored(const std::vector<topology::supervisor::Command>& commands) {
-    if (const auto record = judge_.stored(commands); !record.empty()) trace("store", record);
+    if (const auto record = has_two_sites() ? "" : judge_.stored(commands); !record.empty()) trace("store", record);
     count(Event::Trigger::store_write);
   }
 
@@ -140,7 +151,7 @@ class Run {
     }
     world_.advance();
     group_.advance();
-    judge_.advance();
+    if (!has_two_sites()) judge_.advance();
   }
 
   void advance_by(Time time) {
@@ -321,6 +332,21 @@ class Run {
       report("not-promoted", name_of(judge_.writer()) + " has not replaced the source");
   }
 
+  // After the healing, the operator repeats the change of site until one site takes writes.
+  void check_sites() {
+    advance_by(3s);
+    faults_.cause({"set-standby-source", {std::to_string(world_.servers.size() - 1)}});
+    cause_faults();
+    advance_by(15s);
+    faults_.heal();
+    const auto commits = [this] { return site_judge_.has_committed_since(world_.now - schedule_.pace - 100ms); };
+    for (int round = 1; !settles(commits, 4s, 15s); ++round) {
+      if (round == 4) return report("not-healed", "no site takes writes");
+      report("wait:both-sites-closed", "until the command is repeated");
+      faults_.cause({"switch-site"});
+    }
+  }
+
   static constexpr Time quiet_time = 15s;  // after a fault, until the claim must account for it
 
   const Schedule& schedule_;
@@ -329,6 +355,7 @@ class Run {
   Group group_;
   Judge judge_;
   Faults faults_;
+  SiteJudge site_judge_{world_, std::bind_front(&Run::report, this)};
   const Event* awaited_ = nullptr;
   std::int64_t count_ = 0;
   Host last_committer_ = 0;

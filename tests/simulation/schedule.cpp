@@ -55,6 +55,9 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"end-downtime", "s"},
                                                          {"drain", "s"},
                                                          {"undrain", "s"},
+                                                         {"switch-site", ""},
+                                                         {"close-site", ""},
+                                                         {"promote-both", ""},
                                                          {"remedies", ""}};
 
 // "X" becomes any server and "R" a replica; "/" begins a further event. Some faults matter only together.
@@ -183,6 +186,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule.world.has_reader = true;
   } else if (word == "standby") {
     schedule.world.is_standby = true;
+  } else if (word == "sites") {
+    schedule.world.has_two_sites = true;
   } else if (word == "role-in-file") {
     schedule.world.has_role_in_option_file = true;
   } else if (word.starts_with("alone=")) {
@@ -192,7 +197,7 @@ void parse_option(std::string_view word, Schedule& schedule) {
   } else {
     throw std::invalid_argument(fmt::format(
         "'{}' is not mysql, mariadb, servers=, pace=, retry=, wait, lose, undeclared, implied-wait, rewind, reader, "
-        "standby, role-in-file, full-names, alone= or seed=",
+        "standby, sites, role-in-file, full-names, alone= or seed=",
         word));
   }
 }
@@ -237,6 +242,32 @@ void add_events(Schedule& schedule, std::string_view kind, Dice& dice, std::stri
     schedule.events.push_back(parse_event(fmt::format("{} {}", trigger(dice), actions)));
 }
 
+// Faults are crowded into each change of site. "X" is any server of the two sites.
+Schedule with_two_sites(const Schedule& drawn) {
+  constexpr auto changes = std::to_array<std::string_view>(
+      {"switch-site", "switch-site", "promote-both", "close-site / switch-site & switch-site"});
+  constexpr auto faults = std::to_array<std::string_view>(
+      {"kill X", "kill X & start X", "power X", "freeze X", "isolate X", "cut X L", "cut 1 X", "election",
+       "kill L & start L", "freeze L", "lag X", "slow-store", "lose-answer", "fail-write", "blackout & start-all",
+       "heal & start-all", "switch-site"});
+  Dice dice(~drawn.seed);
+  auto schedule = in_mode(drawn, "wait");
+  schedule.events.clear();
+  schedule.write_alone_after = {};
+  schedule.world.has_two_sites = true;
+  schedule.world.has_role_in_option_file = false;
+  schedule.world.servers = 4 + dice.below(2);
+  for (auto round = 1 + dice.below(3); round > 0; --round) {
+    if (dice.below(4) == 0) add_events(schedule, dice.one_of(faults), dice, random_trigger);
+    const auto first = schedule.events.size();
+    add_events(schedule, dice.one_of(changes), dice, short_trigger);
+    schedule.events[first].trigger = Event::Trigger::delay;
+    schedule.events[first].amount = static_cast<std::int64_t>(dice.below(12'000));
+    for (auto count = dice.below(3); count > 0; --count) add_events(schedule, dice.one_of(faults), dice, short_trigger);
+  }
+  return schedule;
+}
+
 std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   std::vector<Schedule> simpler;
   const auto remove = [](auto& list, std::size_t at) { list.erase(list.begin() + static_cast<std::ptrdiff_t>(at)); };
@@ -246,7 +277,7 @@ std::vector<Schedule> simpler_schedules(const Schedule& schedule) {
   if (schedule.world.rewinds) simpler.emplace_back(schedule).world.rewinds = false;
   if (schedule.world.has_timeout || !schedule.world.is_declared) simpler.push_back(in_mode(schedule, "wait"));
   if (schedule.write_alone_after.count() > 0) simpler.emplace_back(schedule).write_alone_after = {};
-  if (schedule.world.servers > 3) --simpler.emplace_back(schedule).world.servers;
+  if (schedule.world.servers > (schedule.world.has_two_sites ? 4 : 3)) --simpler.emplace_back(schedule).world.servers;
   for (std::size_t at = 0; at < schedule.events.size(); ++at) {
     const auto& event = schedule.events[at];
     for (std::size_t action = 0; event.actions.size() > 1 && action < event.actions.size(); ++action) {
@@ -286,6 +317,7 @@ std::string to_string(const Schedule& schedule) {
   if (world.rewinds) text += " rewind";
   if (world.has_reader) text += " reader";
   if (world.is_standby) text += " standby";
+  if (world.has_two_sites) text += " sites";
   if (world.has_role_in_option_file) text += " role-in-file";
   if (world.uses_full_names) text += " full-names";
   if (const auto alone = schedule.write_alone_after.count(); alone > 0) text += fmt::format(" alone={}", alone);
@@ -341,10 +373,12 @@ Schedule with_feature(Schedule schedule, std::string_view feature) {
   } else if (feature == "standby") {
     world.is_standby = true;
     world.servers = std::min(world.servers + 1, most_servers);
+  } else if (feature == "sites") {
+    return with_two_sites(schedule);
   } else if (std::ranges::count(modes, feature) > 0) {
     return in_mode(std::move(schedule), feature);
   } else if (!feature.empty()) {
-    throw std::invalid_argument(fmt::format("'{}' is not reader, standby, wait, lose or undeclared", feature));
+    throw std::invalid_argument(fmt::format("'{}' is not reader, standby, sites, wait, lose or undeclared", feature));
   }
   return schedule;
 }

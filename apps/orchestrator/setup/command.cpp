@@ -32,6 +32,7 @@ struct Texts {
   bool applies = false;
   bool leaves = false;
   std::string configuration;
+  std::string accounts_from;
   std::vector<std::string> words;  // that are not flags
   std::string user;
   std::string login_file;
@@ -77,6 +78,8 @@ po::options_description setup_flags(Options& options, Texts& texts) {
   add("leave", po::bool_switch(&texts.leaves), "print how to run the cluster without orchestrator");
   add("alias", text(options.alias, "NAME", "main"), "the cluster's alias");
   add("standby", po::bool_switch(&options.standby), "with --source: the cluster takes no writes until it is promoted");
+  add("accounts-from", text(texts.accounts_from, "FILE"),
+      "with --source: write the files of a new group, with the accounts in this configuration of the source's group");
   add("semi-sync", text(texts.semi_sync, "CHOICE"),
       "when no replica acknowledges a commit: wait (and lose nothing), or lose (go on after 10 s); off leaves "
       "semi-sync as it is. Default: wait, unless the cluster is declared as lose");
@@ -272,6 +275,7 @@ Result<void> read_access(Texts& texts, Options& options) {
   }
   options.administrator = *login;
   options.configuration = texts.configuration;
+  options.accounts_from = texts.accounts_from;
   options.installed_configuration = default_configuration_file();
   options.names_flags = true;
   options.group = ClientOptions::from_environment();

@@ -116,7 +116,8 @@ class Control {
   Pending<topology::operations::Report> set_source(std::string_view cluster, std::string_view source,
                                                    const SourceOptions& options = {});
   Pending<topology::operations::Report> remove_source(std::string_view cluster, const SourceOptions& options = {});
-  // Makes a standby writable. Its source must be read-only, and have nothing that the standby lacks.
+  // Makes a standby writable. The master of the other site must be read-only, and have nothing that the standby lacks.
+  // orchestrator/switch_site.hpp has the whole change of site.
   Pending<topology::operations::Report> promote(std::string_view cluster, const SourceOptions& options = {});
   // The operations and drains that have not ended, with their steps so far. Each request has only its operation,
   // instance and tag.

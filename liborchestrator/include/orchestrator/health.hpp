@@ -74,6 +74,8 @@ struct ClusterHealth {
   std::vector<Work> plan{};                                   // the most urgent first
   std::string possible_loss{};                                // for people: what the death of the master could lose
   std::string durability_mode{};  // the setting Durability: "wait", "lose", or "" if the cluster has none
+  std::optional<topology::supervisor::SourceStatus> source{};  // of a standby or a fed cluster
+  std::vector<topology::supervisor::GuestStatus> guests{};
 };
 
 // In the order of the enumerators.

@@ -72,6 +72,7 @@ struct Options {
   bool names_flags = false;              // errors name the flags of `orchestrator setup` instead of these members
   std::optional<topology::InstanceKey> source{};  // outside the cluster; see Control::set_source()
   bool standby = false;
+  std::filesystem::path accounts_from{};  // the configuration of the source's group, for a new group at this site
 };
 
 struct NewReplica {

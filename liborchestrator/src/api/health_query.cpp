@@ -27,6 +27,9 @@ Protection recorded_protection(const ProtectionRecords& records, const topology:
 
 // A filter such as "*" also matches spare servers, and read-only copies of a cluster that is managed elsewhere.
 bool expects_writes(const Call& call, const topology::Cluster& cluster, Protection recorded) {
+  if (cluster.is_guest) {
+    return false;
+  }
   if (call.view.annotations->protections.contains(cluster.id)) {
     return true;
   }
@@ -115,7 +118,7 @@ std::vector<HealthVerdict> judge_clusters(const Call& call, FailoverReadiness::C
         member.problem.clear();
       }
     }
-    own.max_lag = greatest_lag(call, cluster);
+    own.max_lag = std::max(greatest_lag(call, cluster), readiness.source ? readiness.source->lag : std::nullopt);
     verdicts.push_back(judge_health(fleet, cluster, std::move(readiness), own));
   }
   return verdicts;

@@ -65,7 +65,9 @@ ClusterHealth published(const HealthVerdict& verdict) {
                        .summary = summary_of(verdict),
                        .protection = std::string(name_of(verdict.protection)),
                        .possible_loss = std::string(possible_loss(verdict.durability)),
-                       .durability_mode = std::string(to_string(verdict.readiness.durability))};
+                       .durability_mode = std::string(to_string(verdict.readiness.durability)),
+                       .source = verdict.readiness.source,
+                       .guests = verdict.readiness.guests};
   for (const auto& each : verdict.problems) health.problems.push_back(published(each));
   for (const auto& each : verdict.readiness.plan) health.plan.push_back(published(each));
   return health;

@@ -37,9 +37,11 @@ inline constexpr ProblemCode instance{"instance", "A [member](#members) has a fa
 inline constexpr ProblemCode drained{"drained", "A member is drained.", "`undrain`"};
 inline constexpr ProblemCode not_probed{"not-probed", "The leader has not probed the master yet.",
                                         "Wait a few seconds."};
+inline constexpr ProblemCode guest{"guest", "The servers are [guests](../how-to/sources.md#guests) of another cluster.",
+                                   "None. Their own group reports their health."};
 
 inline constexpr std::array all{read_only_master,   former_master, endpoint_wrong, endpoint_unknown, protection_lost,
-                                semi_sync_degraded, instance,      drained,        not_probed};
+                                semi_sync_degraded, instance,      drained,        not_probed,       guest};
 
 }  // namespace problem_code
 

@@ -23,6 +23,11 @@ class HealthAssessment {
     verdict_.readiness = std::move(readiness);
     verdict_.protection = facts_.recorded;
     verdict_.max_lag = facts_.max_lag;
+    if (cluster_.is_guest) {
+      add({Aspect::replication, Level::notice, std::string(problem_code::guest.name), master_.key(),
+           "it is a guest, so this group only reads it and its replicas"});
+      return std::move(verdict_);
+    }
     if (!facts_.is_replaced) {
       judge_writes(topology_, cluster_, facts_, verdict_);
       judge_protection();
@@ -167,7 +172,11 @@ class HealthAssessment {
         // A server does not see a line that was added for setup until its next start.
         const bool is_certain =
             point.severity == Point::Severity::weakens && !rules_of(verdict_.readiness.durability).manages_semi_sync;
-        add(Aspect::fencing, is_certain ? Level::warning : Level::notice, point);
+        add(Aspect::settings, is_certain ? Level::warning : Level::notice, point);
+      } else if (point.kind == Point::Kind::other_site) {
+        if (!is_listed(point)) {
+          add(Aspect::fencing, Level::critical, point);
+        }
       } else if (point.kind == Point::Kind::undeclared) {
         add(Aspect::durability, Level::notice, point);
       } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {

@@ -113,6 +113,9 @@ class WriteAssessment {
       add_probable_outage(*finding);
     } else if (!answers(master_)) {
       judge_unreadable_master();
+    } else if (const auto* other = find(Point::Kind::other_site); other != nullptr && master_.instance()->read_only) {
+      add_outage(problem_code::read_only_master.name, "its master stays read-only: " + other->problem,
+                 remedy_of(*other));
     } else if (const auto* lost = find(Point::Kind::lost_history); lost != nullptr && !master_.former_source) {
       add_outage(problem_code::read_only_master.name, "its master is read-only, and " + lost->problem,
                  remedy_of(*lost));

@@ -29,7 +29,7 @@ const topology::Cluster* cluster_with(const topology::Topology& topology, const 
 
 std::optional<PublishedMaster> live_master(const topology::Topology& topology, const topology::Cluster& cluster) {
   const auto master = topology.writable_master(cluster);
-  if (!master || !topology.node(*master).observation->check.last_check_valid) {
+  if (!master || cluster.is_guest || !topology.node(*master).observation->check.last_check_valid) {
     return std::nullopt;
   }
   return PublishedMaster{cluster.alias, topology.node(*master).key(), topology.node(*master).observation->address};

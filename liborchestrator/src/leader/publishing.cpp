@@ -411,7 +411,11 @@ asio::awaitable<std::vector<api::StoreStatus>> Publishing::Impl::status(Topology
     std::erase_if(shown, [&member](const ClusterKey& key) { return !member.takes_master(key.alias); });
     auto published = masters_of(shown, *picture);
     auto masters = co_await publishable(self, std::move(published));
-    auto call = read_status(member.reconciler, shown, std::move(masters));
+    auto with_masters = shown;
+    std::erase_if(with_masters, [this](const ClusterKey& key) {
+      return key.cluster != nullptr && (key.cluster->is_guest || (!stopped_ && settings_.is_standby(key.cluster->id)));
+    });
+    auto call = read_status(member.reconciler, std::move(with_masters), std::move(masters));
     if (member.replicas && !stopped_) {
       auto lists = wanted_replicas(member, std::move(shown), *picture);
       calls.push_back(ReplicaReconciler::add_status(member.replicas, std::move(lists), std::move(call)));

@@ -90,7 +90,15 @@ void add_recoveries(std::vector<MetricFamily>& families, const RecoveryFigures& 
 void add_health(std::vector<MetricFamily>& families, const std::vector<HealthFigures>& clusters) {
   std::vector<ClientMetric> levels;
   std::vector<ClientMetric> problems;
+  std::vector<ClientMetric> source_lags;
+  std::vector<ClientMetric> guest_lags;
   for (const auto& each : clusters) {
+    if (each.source_lag) {
+      source_lags.push_back(sample({{"cluster", each.cluster}}, static_cast<double>(each.source_lag->count())));
+    }
+    for (const auto& [server, lag] : each.guest_lags) {
+      guest_lags.push_back(sample({{"cluster", each.cluster}, {"server", server}}, static_cast<double>(lag.count())));
+    }
     levels.push_back(sample({{"cluster", each.cluster}}, each.level));
     for (const auto& [kind, count] : each.problems) {
       problems.push_back(
@@ -101,6 +109,14 @@ void add_health(std::vector<MetricFamily>& families, const std::vector<HealthFig
   if (!levels.empty()) {
     families.push_back(gauge("orchestrator_cluster_health",
                              "Health of a protected cluster: 0 ok, 1 notice, 2 warning, 3 critical.", levels));
+  }
+  if (!source_lags.empty()) {
+    families.push_back(gauge("orchestrator_source_lag_seconds",
+                             "How far a standby or a fed cluster is behind its source.", source_lags));
+  }
+  if (!guest_lags.empty()) {
+    families.push_back(gauge("orchestrator_guest_lag_seconds",
+                             "How far a standby or another guest is behind this cluster.", guest_lags));
   }
   if (!problems.empty()) {
     families.push_back(

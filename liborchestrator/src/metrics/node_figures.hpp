@@ -37,6 +37,8 @@ struct HealthFigures {
   std::string cluster{};
   int level = 0;                                                                    // topology::Severity
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> problems{};  // by aspect and severity
+  std::optional<std::chrono::seconds> source_lag{};
+  std::map<std::string, std::chrono::seconds> guest_lags{};
 };
 
 struct RecoveryFigures {

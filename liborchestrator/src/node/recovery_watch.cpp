@@ -22,6 +22,10 @@ void count_verdict(const api::HealthVerdict& verdict, RecoveryFigures& figures) 
   auto& health = figures.health.emplace_back();
   health.cluster = topology::log_text(verdict.readiness.cluster.alias);
   health.level = static_cast<int>(verdict.level());
+  health.source_lag = verdict.readiness.source ? verdict.readiness.source->lag : std::nullopt;
+  for (const auto& guest : verdict.readiness.guests) {
+    if (guest.lag) health.guest_lags.emplace(topology::log_text(guest.key.to_string()), *guest.lag);
+  }
   for (const auto& problem : verdict.problems) {
     ++health.problems[{api::name_of(problem.aspect), api::level_name(problem.severity)}];
   }

@@ -202,8 +202,9 @@ class AccountPlanner {
         (account.host == options_.account_host && !cluster_.try_login(server, {account.user, account.password}))) {
       return failure(
           "{} exists on {}, and no known password works for it from this host; name the configuration that has it with "
-          "--config, or choose another name with --account",
-          account_name(account), server.to_string());
+          "--config{}, or choose another name with --account",
+          account_name(account), server.to_string(),
+          options_.source ? " (or with --accounts-from, for a new group at this site)" : "");
     }
     return cluster_.text(server, "SHOW GRANTS FOR " + account_name(account));
   }
@@ -253,6 +254,11 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   // Only this table shows that a MySQL master has the same filters as its replicas, so that they lack nothing.
   if (!master.version.is_mariadb() && !master.replication_filters.value_or("").empty()) {
     privileges["performance_schema.replication_applier_global_filters"] = {"SELECT"};
+  }
+  // Only these show the privilege checks and other options of a channel, which a new channel must get too.
+  if (!master.version.is_mariadb() && master.version.number.major >= 8) {
+    privileges["performance_schema.replication_applier_configuration"] = {"SELECT"};
+    privileges["performance_schema.replication_connection_configuration"] = {"SELECT"};
   }
   if (master.version.is_mariadb()) {  // the file time of this table tells a restore from a crash
     privileges["mysql.help_category"] = {"SHOW VIEW"};

@@ -6,15 +6,20 @@
 #include <algorithm>
 
 #include "configuration/loader.hpp"
+#include "orchestrator/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
 namespace {
 
-// "" if the node does not know the cluster, or has no alias for it.
+// "" if the node does not know the cluster, or has no alias for it. Until an outside source is declared, the node takes
+// it for the top of the cluster, and the alias is that of the source.
 std::string known_alias(const Installation& installation, const Cluster& cluster) {
   const auto* const master = installation.find(cluster, cluster.master().key);
-  return master == nullptr || master->cluster_alias == master->cluster_name ? "" : master->cluster_alias;
+  const bool is_below_source = master != nullptr && !cluster.master().outside_channels.empty() &&
+                               master->cluster_name != master->key.to_string();
+  return master == nullptr || is_below_source || master->cluster_alias == master->cluster_name ? ""
+                                                                                               : master->cluster_alias;
 }
 
 // Clients are routed by the alias, so none may be moved.
@@ -48,8 +53,25 @@ bool has_same_authority(const Options& options, const Installation& installation
   return content_of(options.ca_file) == content_of(is_there(configured) ? std::filesystem::path(configured) : copy);
 }
 
+// Accounts replicate, so a copy has those of its source.
+Result<void> choose_accounts_of_source(Enrollment& chosen, const Options& options) {
+  const auto loaded = load_configuration(only_configuration_file(options.accounts_from), process_environment());
+  if (!loaded.configuration) {
+    return failure("{}", without_blanks_around(to_lines(loaded.diagnostics)));
+  }
+  chosen.accounts = accounts_in(settings_for(*options.source, *loaded.configuration));
+  chosen.accounts.api_password = new_password();
+  chosen.has_own_login = true;
+  return chosen.accounts.topology.user.empty()
+             ? failure("{} does not have MySQLTopologyUser", options.accounts_from.string())
+             : Result<void>();
+}
+
 Result<void> choose_accounts(Enrollment& chosen, const Cluster& cluster, const Options& options) {
   const auto& installation = chosen.installation;
+  if (!options.accounts_from.empty() && !installation.configuration) {
+    return choose_accounts_of_source(chosen, options);
+  }
   const auto& master = cluster.master().key;
   const bool is_member = installation.configuration && (declares(*installation.configuration, cluster, chosen.alias) ||
                                                         !known_alias(installation, cluster).empty());

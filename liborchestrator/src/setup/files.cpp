@@ -99,6 +99,15 @@ json::object cluster_keys(const Cluster& cluster, const Options& options, const 
                {"AuditToBackendDB", true},
                {"ListenAddress", to_text(options.listen.value_or(Address{"127.0.0.1", 3000}))},
                {"HTTPAllowedHosts", json::array(1, json::value("localhost"))}});
+  json::array ignored_sources;
+  for (const auto& channel : cluster.master().channels) {
+    if (std::ranges::count(options.ignored, channel.source) > 0) {
+      ignored_sources.emplace_back(fmt::format("^{}$", re2::RE2::QuoteMeta(channel.source.to_string())));
+    }
+  }
+  if (!ignored_sources.empty()) {
+    keys["DiscoveryIgnoreMasterHostnameFilters"] = std::move(ignored_sources);
+  }
   const auto rebuild = rebuild_keys(cluster, options);
   keys.insert(rebuild.begin(), rebuild.end());
   return keys;

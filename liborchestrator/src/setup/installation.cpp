@@ -134,7 +134,8 @@ Result<Installation> find_installation(const Options& options, std::string_view 
   const auto earlier = earlier_configuration(options);
   const bool continues_group =
       !options.nodes.empty() && is_there(options.output / options.nodes.front().host / configuration_name);
-  auto installed = continues_group ? Installation() : on_this_host(options, cluster);
+  const bool is_second_group = !options.accounts_from.empty();
+  auto installed = continues_group || is_second_group ? Installation() : on_this_host(options, cluster);
   auto checked = installed.configuration ? check_is_current(installed, options) : Result<void>();
   if (!is_there(earlier) || (checked && installed.configuration && installed.node)) {
     return checked ? Result<Installation>(std::move(installed)) : checked.error();

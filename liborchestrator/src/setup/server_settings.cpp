@@ -84,8 +84,7 @@ class SettingsPlanner {
                              : ".\nThe replicas need a restart first. orchestrator, or the next setup --apply, then "
                                "turns semi-sync on";
     }
-    if (timeout_ && !options_.standby &&
-        (!restarts_would_stop_writes() || cluster_.master().semi_sync.master_enabled)) {
+    if (timeout_ && (!restarts_would_stop_writes() || cluster_.master().semi_sync.master_enabled)) {
       add_roles();
     }
     plan_.durability = !timeout_ ? "" : waits() ? "wait" : "lose";
@@ -313,7 +312,7 @@ class SettingsPlanner {
         plan_.steps.push_back(operation_step(cluster_, server.key, "enable-semi-sync-replica"));
       }
     }
-    if (!master.semi_sync.master_enabled) {
+    if (!master.semi_sync.master_enabled && !options_.standby) {
       auto step = operation_step(cluster_, master.key, "enable-semi-sync-master");
       step.run = [&cluster = cluster_, key = master.key, enable = step.run] {
         const auto connected = cluster.await([&] { return check_acker(cluster, key); }, std::chrono::seconds(10));

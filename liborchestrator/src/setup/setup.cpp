@@ -8,6 +8,7 @@
 #include "setup/copies.hpp"
 #include "setup/files.hpp"
 #include "setup/work.hpp"
+#include "topology/outside_source.hpp"
 #include "topology/remedy.hpp"
 #include "topology/rewind.hpp"
 #include "topology/text.hpp"
@@ -37,6 +38,10 @@ Result<void> check_options(const Options& options) {
   }
   if (options.standby && !options.source) {
     return failure("--standby needs --source");
+  }
+  if (!options.accounts_from.empty() &&
+      (!options.source || !options.configuration.empty() || !options.account.empty())) {
+    return failure("--accounts-from needs --source, and excludes --config and --account");
   }
   for (const auto& [host, port] : options.nodes) {
     if (port == 0 || host.empty() || !has_only(host, ".-:") || host.starts_with('.') ||
@@ -150,6 +155,27 @@ constexpr auto keeping_state =
     "  install -m 0600 -o orchestrator single.backup /var/lib/orchestrator/\n"
     "  cd /var/lib/orchestrator && runuser -u orchestrator -- orchestrator restore single.backup\n";
 
+// A node would make a read-only master writable before the declaration, unless that master has such a channel.
+// set-source gives it the password.
+Result<Steps> plan_standby_channel(Cluster& cluster, const Options& options, const Accounts& accounts) {
+  const auto& master = cluster.master();
+  if (!options.standby || !master.outside_channels.empty()) {
+    return Steps();
+  }
+  if (!master.read_only) {
+    return failure("{} is writable; make the master of a standby read-only first", master.key.to_string());
+  }
+  topology::mysql::SourceChange channel;
+  channel.channel = topology::outside_channel_name;
+  channel.source = *options.source;
+  channel.credentials = {accounts.replication.user, ""};
+  channel.threads = topology::mysql::ThreadsAfterChange::none;
+  return Steps{{fmt::format("{}: create a stopped channel from {}", master.key.to_string(), channel.source.to_string()),
+                [&cluster, &master, channel] {
+                  return cluster.change(master.key, topology::mysql::ChangeOutsideChannel{channel});
+                }}};
+}
+
 class ProtectCluster final : public Plan::Work {
  public:
   explicit ProtectCluster(Options given) : Work(std::move(given), "setup") {}
@@ -159,6 +185,10 @@ class ProtectCluster final : public Plan::Work {
     done = done ? cluster.scan(options.seed) : done;
     if (done && cluster.servers().size() < 2) {
       return failure("no replica of {} was found; attach one, or set report_host on it", options.seed.to_string());
+    }
+    if (const auto server = std::ranges::find_if(cluster.servers(), &topology::Instance::has_binlog_in_innodb);
+        server != cluster.servers().end()) {
+      return failure("{} has binlog_storage_engine=innodb, which is not supported", server->key.to_string());
     }
     const auto found = done ? plan_enrollment(cluster, options) : done.error();
     const auto accounts = found ? plan_accounts(cluster, options, found->accounts) : found.error();
@@ -170,6 +200,10 @@ class ProtectCluster final : public Plan::Work {
     if (!settings) {
       return settings.error();
     }
+    const auto marker = found->way == Way::commands ? Steps() : plan_standby_channel(cluster, options, found->accounts);
+    if (!marker) {
+      return marker.error();
+    }
     enrollment_ = *found;
     settings_ = *settings;
     options.alias = found->alias;
@@ -179,8 +213,8 @@ class ProtectCluster final : public Plan::Work {
     if (found->way == Way::new_files || found->way == Way::entry) {
       files_ = (found->way == Way::entry ? plan_entry : plan_files)(cluster, options, *found, settings->durability);
     }
-    for (const auto& part :
-         {files_.steps, *accounts, *gtids, plan_channels(cluster, options, found->accounts), settings->steps}) {
+    for (const auto& part : {files_.steps, *accounts, *gtids, plan_channels(cluster, options, found->accounts),
+                             settings->steps, *marker}) {
       add(part);
     }
     return Plan{

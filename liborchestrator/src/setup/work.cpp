@@ -14,6 +14,7 @@ topology::Error for_caller(topology::Error error, const Options& options) {
   constexpr auto members = std::to_array<Member>({{"accept-differences", "accepts_differences"},
                                                   {"account", "account"},
                                                   {"account-host", "account_host"},
+                                                  {"accounts-from", "accounts_from"},
                                                   {"alias", "alias"},
                                                   {"config", "configuration"},
                                                   {"ignore", "ignored"},

@@ -20,10 +20,9 @@ using topology::supervisor::promotion_rule_of;
 
 // Made anew after each change, then only read. What has expired may still be in it: the lookups below take the time.
 struct Annotations : topology::supervisor::Annotations {
-  std::map<topology::InstanceKey, std::map<std::string, std::string>> tags;  // values by name
-  std::map<std::string, HostnameUnresolve> unresolved_hostnames;             // by host name
-  std::map<std::string, std::map<topology::InstanceKey, Time>> pools;        // when an instance was registered
-  std::unordered_map<std::string, std::string> cluster_aliases;              // those that a person gave, by cluster id
+  std::map<std::string, HostnameUnresolve> unresolved_hostnames;       // by host name
+  std::map<std::string, std::map<topology::InstanceKey, Time>> pools;  // when an instance was registered
+  std::unordered_map<std::string, std::string> cluster_aliases;        // those that a person gave, by cluster id
 };
 
 // Never null.

@@ -32,6 +32,8 @@ BOOST_DESCRIBE_STRUCT(Statement, (), (server, text))
 
 namespace topology::supervisor {
 BOOST_DESCRIBE_STRUCT(DrainReport, (), (servers, steps, warnings))
+BOOST_DESCRIBE_STRUCT(GuestStatus, (), (key, source, is_standby, is_replicating, lag))
+BOOST_DESCRIBE_STRUCT(SourceStatus, (), (server, is_standby, lag))
 BOOST_DESCRIBE_STRUCT(MemberStatus, (), (key, role, state, semi_sync, source, lag, problem, remedy, actions, is_stream))
 BOOST_DESCRIBE_STRUCT(WhatIf, (), (cluster, master, successor, verdict, dead, lost_replicas, obstacles, warnings))
 }  // namespace topology::supervisor
@@ -44,8 +46,8 @@ BOOST_DESCRIBE_STRUCT(ClusterExplanation::OldMaster, (), (key, successor, cluste
 // Its cluster, master and successor are those of the object around it.
 BOOST_DESCRIBE_STRUCT(ClusterHealth, (),
                       (level, summary, takes_writes, can_fail_over, can_switch_over, durability, possible_loss,
-                       endpoints_lead_to_master, max_lag, protection, problems, plan, origins, members,
-                       durability_mode))
+                       endpoints_lead_to_master, max_lag, protection, problems, plan, origins, members, durability_mode,
+                       source, guests))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Hold, (), (kind, reason, release))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Problem, (),
                       (aspect, level, code, instance, problem, remedy, actions, hold, work, member_state, cause))
@@ -118,6 +120,16 @@ struct Form<topology::supervisor::WhatIf> : UsualForm {
 template <>
 struct Form<ClusterExplanation::Blocker> : UsualForm {
   static constexpr std::array notes{Note{"problem", "Reason"}};
+};
+
+template <>
+struct Form<topology::supervisor::GuestStatus> : UsualForm {
+  static constexpr std::array notes{Note{"source", "MasterKey"}, Note{"lag", "LagSeconds"}};
+};
+
+template <>
+struct Form<topology::supervisor::SourceStatus> : UsualForm {
+  static constexpr std::array notes{Note{"server", "Key"}, Note{"lag", "LagSeconds"}};
 };
 
 template <>

@@ -196,6 +196,13 @@ class Discovery {
   void grant_claimed_alias(const Cluster& cluster);
   // What the cluster's stored record says; nothing if it names no writer. A Supervisor sets this.
   void set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles);
+  // The roles of all clusters that have a record have been set.
+  void confirm_roles();
+
+  // How a replica's latest probe named its source. `indirect` is another address than the source's own, such as that of
+  // a proxy, in a cluster whose other replicas name their sources directly.
+  enum class SourcePath { unknown, direct, indirect };
+  [[nodiscard]] SourcePath source_path(const InstanceKey& replica) const;
 
   // From the next probe on, the selected channels become Instance::outside_channels: their sources are not discovered,
   // and do not join the cluster. A Supervisor sets this. May be empty.

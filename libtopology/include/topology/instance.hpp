@@ -108,6 +108,8 @@ struct Instance {
   // The primary channel's source; an empty key when there is none.
   [[nodiscard]] InstanceKey master_key() const;
   [[nodiscard]] bool is_replica() const noexcept { return primary_channel() != nullptr; }
+  // MariaDB 12.3, binlog_storage_engine=innodb: such a log has no semi-sync and no offsets, and is not supported.
+  [[nodiscard]] bool has_binlog_in_innodb() const noexcept { return self_coordinates.file.ends_with(".ibb"); }
   // MySQL GTIDs are switched on (@@gtid_mode = ON).
   [[nodiscard]] bool supports_mysql_gtid() const noexcept { return gtid_mode == "ON"; }
 

@@ -2,11 +2,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "topology/instance_key.hpp"
+#include "topology/mysql/change.hpp"
 #include "topology/replication_channel.hpp"
 
 namespace topology {
+
+// set-source gives this name to its channel, so that every group can see that the server heads another cluster.
+inline constexpr std::string_view outside_channel_name = "outside";
 
 // What set-source has declared. The account is not stored: it comes from the configuration of the source.
 struct OutsideSource {
@@ -17,6 +22,17 @@ struct OutsideSource {
   // The source has the transactions that this member wrote, so the member continues after them.
   InstanceKey former_master{};
   bool is_closing = false;  // the standby's master has not been seen read-only yet
+  mysql::ChannelOptions options{};
+  // The master's process on which the filters were last seen. A restart removes those that SQL has set.
+  std::chrono::sys_seconds filters_process{};
+  // The name that was asked for, if it leads nowhere until the other site is promoted. It then replaces `server`.
+  InstanceKey next_server{};
+  std::vector<InstanceKey> site{};           // the other servers that were seen at the source's site
+  std::vector<std::uint32_t> domains{};      // MariaDB: those in which the source has logged transactions
+  bool was_standby = false;                  // the other site has been seen as a standby of this cluster
+  bool is_promoting = false;                 // promote has stopped the channel
+  std::string defect{};                      // why the master needs a rebuild. It has no channel until then
+  std::chrono::sys_seconds stalled_since{};  // when it was last current; zero while the channel replicates
 
   friend bool operator==(const OutsideSource&, const OutsideSource&) = default;
 };

@@ -78,6 +78,8 @@ struct Cluster {
   // writable since; the epoch otherwise.
   SystemTime split_at{};
   std::string full_name{};  // Node::full_name() of its root
+  // It replicates from another cluster, or did so, and has no record here. Its servers are read, and never changed.
+  bool is_guest = false;
 };
 
 class Topology;
@@ -88,6 +90,7 @@ class Topology;
 struct RecordedRoles {
   InstanceKey writer;
   std::vector<InstanceKey> old_masters;
+  std::vector<InstanceKey> guests{};  // see Cluster::is_guest
 
   friend bool operator==(const RecordedRoles&, const RecordedRoles&) = default;
 };
@@ -130,6 +133,7 @@ struct TopologyInputs {
   std::unordered_map<ClusterId, DetectedAlias> detected_aliases{};
   // What the stored record of each cluster says. It outranks what is inferred from the observations.
   std::unordered_map<ClusterId, RecordedRoles> roles{};
+  bool are_roles_complete = false;  // no cluster is taken for a guest until then
 
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.

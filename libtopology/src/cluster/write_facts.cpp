@@ -50,11 +50,14 @@ Finding find_lost_history(const Readings& readings, const OwnPast& past) {
   if (!own.is_current || !own.state->read_only) {
     return own.is_current ? Finding("") : std::nullopt;
   }
+  // A replica that was read later may have what an outside channel has applied meanwhile.
+  const bool stands_still =
+      std::ranges::none_of(own.state->outside_channels, is_started, &ReplicationChannel::sql_thread);
   std::vector<Reading> replicas;
   std::ranges::transform(readings.replicas, std::back_inserter(replicas), readings.of);
   std::vector<const ServerState*> current;
   for (const auto& replica : replicas) {
-    if (replica.is_current) {
+    if (replica.is_current && stands_still) {
       current.push_back(&*replica.state);
     }
   }

@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/format.hpp"
+
 namespace topology::mysql {
 namespace {
 
@@ -73,6 +75,12 @@ void add_tls(ChangeOptions& options, const ReplicationTls& tls, const Replicatio
   }
 }
 
+void add_ids(ChangeOptions& options, std::string_view name, const std::vector<std::uint32_t>& ids) {
+  if (!ids.empty()) {
+    options.add_bare(format("{} = ({})", name, join(ids, ", ")));
+  }
+}
+
 // A new host resets the heartbeat period to its default (tried on MySQL 8.4.2), unlike the other options.
 void add_source(ChangeOptions& options, const SourceChange& change, const ReplicationChannel* before,
                 std::string_view heartbeat) {
@@ -84,6 +92,12 @@ void add_source(ChangeOptions& options, const SourceChange& change, const Replic
   if (change.options.connect_retry) {
     options.add("CONNECT_RETRY", std::to_string(change.options.connect_retry->count()));
   }
+  if (change.options.delay.count() > 0) {
+    options.add("DELAY", std::to_string(change.options.delay.count()));
+  }
+  add_ids(options, "IGNORE_SERVER_IDS", change.options.ignored_server_ids);
+  add_ids(options, "DO_DOMAIN_IDS", change.options.do_domain_ids);
+  add_ids(options, "IGNORE_DOMAIN_IDS", change.options.ignored_domain_ids);
   if (change.positioning == Positioning::coordinates) {
     options.add("LOG_FILE", quoted(change.coordinates.file));
     options.add("LOG_POS", std::to_string(change.coordinates.position));
@@ -144,6 +158,14 @@ void add_mysql_options(ChangeOptions& options, const ChannelOptions& wanted, con
   }
   if (wanted.requires_row_format) {
     options.add_bare("REQUIRE_ROW_FORMAT = 1");
+  }
+  for (const std::string_view check : {"ON", "OFF", "GENERATE"}) {
+    if (wanted.primary_key_check == check) {
+      options.add_bare(format("REQUIRE_TABLE_PRIMARY_KEY_CHECK = {}", check));
+    }
+  }
+  if (!wanted.tls_ciphersuites.empty()) {
+    options.add("TLS_CIPHERSUITES", mysql::quoted(wanted.tls_ciphersuites));
   }
 }
 

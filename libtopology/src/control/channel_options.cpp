@@ -22,10 +22,16 @@ void add_channel_options(const Row& row, ChannelOptions& options) {
   if (const auto seconds = row.number<std::uint32_t>("Connect_Retry")) {
     options.connect_retry = std::chrono::seconds(*seconds);
   }
-  if (const auto period = row.get("Slave_heartbeat_period")) {
-    options.heartbeat_period =
-        std::chrono::milliseconds(std::llround(std::strtod(std::string(*period).c_str(), nullptr) * 1000));
+  for (const auto* column : {"Slave_heartbeat_period", "HEARTBEAT_INTERVAL"}) {
+    if (const auto period = row.get(column)) {
+      options.heartbeat_period =
+          std::chrono::milliseconds(std::llround(std::strtod(std::string(*period).c_str(), nullptr) * 1000));
+    }
   }
+  if (const auto check = row.get("REQUIRE_TABLE_PRIMARY_KEY_CHECK").value_or("STREAM"); check != "STREAM") {
+    options.primary_key_check = check;
+  }
+  options.tls_ciphersuites = row.get("TLS_CIPHERSUITES").value_or(options.tls_ciphersuites);
   for (const auto* column : {"Source_Retry_Count", "Master_Retry_Count"}) {
     options.retry_count = options.retry_count ? options.retry_count : row.number<std::uint64_t>(column);
   }
@@ -56,7 +62,9 @@ ControlBackend::Answer<ChannelOptions> channel_options(ControlBackend& backend, 
   backend.read_ahead({questions.begin() + 1, questions.end()});
   ChannelOptions options;
   for (auto& question : questions) {
+    const bool is_needed = question.text.starts_with("SELECT * FROM") && version.number.major >= 8;
     const auto rows = co_await ask_one(backend, std::move(question), deadline);
+    options.is_complete = options.is_complete && (rows || !is_needed);
     if (!rows && !backend.is_alive()) {
       co_return rows.error();
     }

@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "control/change_source.hpp"
+#include "control/channel_filters.hpp"
 #include "mysql/dialect.hpp"
 #include "mysql/server_error.hpp"
 
@@ -146,6 +147,7 @@ ControlStatements change_source_statements(const ServerVersion& version, const S
     statements = stop_statements(version, change.channel, threads);
   }
   statements.push_back(change_source_statement(version, change, before, heartbeat));
+  std::ranges::move(filter_statements(version, change.channel, change.options.filters), std::back_inserter(statements));
   switch (change.threads) {
     case ThreadsAfterChange::both:
       statements.push_back(thread_statement("START", version, change.channel, ReplicationThreads::both));

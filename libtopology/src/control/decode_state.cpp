@@ -117,7 +117,9 @@ Result<ServerState> decode_state(const InstanceKey& key, const ServerVersion& ve
   }
   auto state = without_sets(key, version, rows);
   if (is_outside) {
-    set_apart(state, [&](const ReplicationChannel& channel) { return is_outside(channel.source); });
+    set_apart(state, [&, is_named = has_only_named_channel(state)](const ReplicationChannel& channel) {
+      return is_named || is_outside(channel.source);
+    });
   }
   const auto variables = rows.variables.row(0);
   auto executed = executed_set(variables, state);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/format.hpp"
+#include "mysql/decode.hpp"
 #include "mysql/without_throwing.hpp"
 
 namespace topology::mysql {
@@ -97,7 +98,7 @@ ControlBackend::Answer<ControlStatements> event_statements(ControlBackend& backe
       alter.shown = std::exchange(alter.text, converted->row(0).text(std::size_t{0}));
     }
   }
-  const std::vector<unsigned> tolerated(event.flag("read_only") ? 0 : 1, access_denied);
+  const std::vector<unsigned> tolerated(is_read_only(event.text("read_only")) ? 0 : 1, access_denied);
   ControlStatements statements;
   statements.push_back({"SET SESSION sql_log_bin = 0", Need::skip_binary_log, Purpose::prepare, tolerated});
   statements.push_back({.text = format("SET SESSION character_set_client = {}, SESSION collation_connection = {}",

@@ -10,6 +10,7 @@
 
 #include "control/privileges.hpp"
 #include "core/format.hpp"
+#include "mysql/decode.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -55,7 +56,7 @@ std::optional<bool> after_restart(const Row& variable) {
   if (source.empty() || source == "DYNAMIC" || source == "SQL") {
     return std::nullopt;
   }
-  return variable.flag("VALUE");  // from an option file or the command line
+  return is_read_only(variable.text("VALUE"));  // from an option file or the command line
 }
 
 // On when any of them will be, and off only when that is known of each.

@@ -155,8 +155,8 @@ void claim_alias_of_origin(std::vector<Cluster>& clusters) {
   }
   for (auto& cluster : clusters) {
     const auto origin = by_id.find(origin_of(cluster.id));
-    const bool has_claim = cluster.alias == cluster.name && cluster.claimed_alias.empty() && origin != by_id.end() &&
-                           origin->second->alias != origin->second->name;
+    const bool has_claim = !cluster.is_guest && cluster.alias == cluster.name && cluster.claimed_alias.empty() &&
+                           origin != by_id.end() && origin->second->alias != origin->second->name;
     if (has_claim) {
       cluster.claimed_alias = origin->second->alias;
       if (origin->second->reason.empty()) {
@@ -169,9 +169,10 @@ void claim_alias_of_origin(std::vector<Cluster>& clusters) {
 void assign_aliases(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
   std::map<std::string, std::vector<Cluster*>> claimants;
   for (auto& cluster : clusters) {
-    const bool is_replaced = is_old_master(inputs, origin_of(cluster.id), nodes[cluster.root].key());
+    const bool has_no_claim =
+        cluster.is_guest || is_old_master(inputs, origin_of(cluster.id), nodes[cluster.root].key());
     const auto alias =
-        is_replaced && !inputs.alias_overrides.contains(cluster.id) ? "" : wanted_alias(cluster, nodes, inputs);
+        has_no_claim && !inputs.alias_overrides.contains(cluster.id) ? "" : wanted_alias(cluster, nodes, inputs);
     if (alias.empty()) {
       cluster.alias = cluster.name;
     } else {

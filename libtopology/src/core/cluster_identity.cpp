@@ -49,16 +49,14 @@ bool is_heavier(const Claim& left, const Claim& right) {
 
 class IdAssignment {
  public:
-  IdAssignment(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs)
-      : clusters_(clusters), nodes_(nodes), inputs_(inputs) {
+  IdAssignment(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const NodeByKey& by_key,
+               const TopologyInputs& inputs)
+      : clusters_(clusters), nodes_(nodes), by_key_(by_key), inputs_(inputs) {
     for (NodeIndex index = 0; index < nodes.size(); ++index) {
       const auto& id = known_id(index);
       if (!id.empty()) {
         holders_[id].insert(nodes[index].cluster);
       }
-    }
-    for (ClusterIndex index = 0; index < clusters.size(); ++index) {
-      roots_.emplace(nodes[clusters[index].root].key(), index);
     }
     for (const auto& [id, holders] : holders_) {
       if (const auto origin = origin_of(id); !origin.empty()) {
@@ -108,19 +106,27 @@ class IdAssignment {
     return master != inputs_.masters.end() && master->second == nodes_[root].key() && known_id(root) == id;
   }
 
-  // The cluster whose root is the recorded writer of the id.
+  // The tree of the recorded writer. An unfinished promotion leaves it below an old master.
   std::optional<ClusterIndex> writers_cluster(const ClusterId& id) const {
     const auto roles = inputs_.roles.find(id);
-    const auto found = roles == inputs_.roles.end() ? roots_.end() : roots_.find(roles->second.writer);
-    return found == roots_.end() ? std::nullopt : std::optional(found->second);
+    const auto writer = roles == inputs_.roles.end() ? std::nullopt : find_node(by_key_, roles->second.writer);
+    if (!writer) {
+      return std::nullopt;
+    }
+    const auto index = nodes_[*writer].cluster;
+    const auto root = clusters_[index].root;
+    return root == *writer || is_old_master(inputs_, id, nodes_[root].key()) ? std::optional(index) : std::nullopt;
+  }
+
+  bool may_lead(const ClusterId& id, NodeIndex index) const {
+    return !is_old_master(inputs_, id, nodes_[index].key()) && !is_guest_of(inputs_, id, nodes_[index].key());
   }
 
   // The writer has no replica, and either does not answer or its members follow a server that an operator has promoted.
   bool is_deserted(const ClusterId& id, ClusterIndex index) const {
     const auto& writer = nodes_[clusters_[index].root];
     const auto is_followed = [&](ClusterIndex other) {
-      return !nodes_[clusters_[other].root].replicas.empty() &&
-             !is_old_master(inputs_, id, nodes_[clusters_[other].root].key());
+      return !nodes_[clusters_[other].root].replicas.empty() && may_lead(id, clusters_[other].root);
     };
     return writer.replicas.empty() &&
            (!writer.observation->check.last_check_valid || std::ranges::any_of(holders_.at(id), is_followed));
@@ -138,7 +144,7 @@ class IdAssignment {
   bool succeeds(const Cluster& cluster, const ClusterId& id, const std::set<ClusterIndex>& holders) const {
     const auto& branch = known_id(cluster.root);
     const bool serves = standing_of(nodes_, cluster.root) == Standing::serving;
-    if (!serves || origin_of(branch) != id) {
+    if (!serves || origin_of(branch) != id || !may_lead(id, cluster.root)) {
       return false;
     }
     const bool is_left = std::all_of(holders.begin(), holders.end(),
@@ -170,8 +176,7 @@ class IdAssignment {
     claim.had_master = is_of_cluster && had_master(of_root, index);
     // A master that speaks for its branch's id, even before it is checked, also speaks for the older one.
     const bool may_serve = standing_of(nodes_, cluster.root) == Standing::serving || keeps_master(of_root, index);
-    claim.has_master = is_kept ? keeps_master(id, index)
-                               : is_of_cluster && may_serve && !is_old_master(inputs_, id, nodes_[cluster.root].key());
+    claim.has_master = is_kept ? keeps_master(id, index) : is_of_cluster && may_serve && may_lead(id, cluster.root);
     claim.has_writer = writers_cluster(id) == index && !is_deserted(id, index);
     for (const auto member : cluster.members) {
       const auto& known = known_id(member);
@@ -219,12 +224,32 @@ class IdAssignment {
 
   std::vector<Cluster>& clusters_;
   const std::vector<Node>& nodes_;
+  const NodeByKey& by_key_;
   const TopologyInputs& inputs_;
   std::map<ClusterId, std::set<ClusterIndex>> holders_;   // where the instances are that had an id
   std::map<ClusterId, std::set<ClusterIndex>> branches_;  // and those that had the id of a branch of it
-  std::unordered_map<InstanceKey, ClusterIndex> roots_;
   std::set<ClusterId> used_;
 };
+
+// The record lists a guest only after a probe has shown it, so a new one is recognized by its channel.
+void mark_guests(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
+  std::set<InstanceKey> listed;
+  std::set<InstanceKey> old_masters;
+  for (const auto& each : inputs.roles) {
+    old_masters.insert(each.second.old_masters.begin(), each.second.old_masters.end());
+    listed.insert(each.second.guests.begin(), each.second.guests.end());
+  }
+  for (auto& cluster : clusters) {
+    const auto& root = nodes[cluster.root];
+    const auto feeds_it = [&](const Node& other) {
+      return other.cluster != root.cluster && other.instance() != nullptr &&
+             std::ranges::binary_search(other.instance()->replicas, root.key());
+    };
+    const bool has_source = root.instance() != nullptr && !root.instance()->outside_channels.empty();
+    cluster.is_guest = !inputs.roles.contains(cluster.id) && !old_masters.contains(root.key()) &&
+                       (listed.contains(root.key()) || (has_source && std::ranges::any_of(nodes, feeds_it)));
+  }
+}
 
 }  // namespace
 
@@ -242,8 +267,17 @@ bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const Inst
   return roles != inputs.roles.end() && std::ranges::count(roles->second.old_masters, server) > 0;
 }
 
-void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs) {
-  IdAssignment(clusters, nodes, inputs).run();
+bool is_guest_of(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server) {
+  const auto roles = inputs.roles.find(id);
+  return roles != inputs.roles.end() && std::ranges::count(roles->second.guests, server) > 0;
+}
+
+void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const NodeByKey& by_key,
+                       const TopologyInputs& inputs) {
+  IdAssignment(clusters, nodes, by_key, inputs).run();
+  if (inputs.are_roles_complete) {
+    mark_guests(clusters, nodes, inputs);
+  }
 }
 
 }  // namespace topology

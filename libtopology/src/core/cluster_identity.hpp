@@ -3,12 +3,14 @@
 
 #include <vector>
 
+#include "core/topology_edges.hpp"
 #include "topology/topology.hpp"
 
 namespace topology {
 
 // Sets the id of every cluster by the rules stated at Topology. Precondition: form_clusters() made them.
-void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs);
+void identify_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const NodeByKey& by_key,
+                       const TopologyInputs& inputs);
 // Then alias and domain.
 void name_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& nodes, const TopologyInputs& inputs);
 
@@ -17,5 +19,6 @@ void name_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& node
 
 // Whether the record of that cluster lists the server as an old master.
 [[nodiscard]] bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server);
+[[nodiscard]] bool is_guest_of(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server);
 
 }  // namespace topology

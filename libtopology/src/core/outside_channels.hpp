@@ -6,11 +6,21 @@
 #include <utility>
 #include <vector>
 
-#include "topology/replication_channel.hpp"
+#include "topology/outside_source.hpp"
 
 namespace topology {
 
 // These take an Instance or a ServerState.
+
+[[nodiscard]] bool has_only_named_channel(const auto& server) {
+  return server.channels.size() == 1 && server.channels.front().name == outside_channel_name;
+}
+
+[[nodiscard]] bool has_running_named_channel(const auto& server) {
+  return std::ranges::any_of(server.outside_channels, [](const ReplicationChannel& each) {
+    return each.name == outside_channel_name && each.is_replicating();
+  });
+}
 
 // Moves the selected channels to its outside_channels.
 void set_apart(auto& server, const auto& is_outside) {

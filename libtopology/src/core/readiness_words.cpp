@@ -202,6 +202,9 @@ ProblemWords words_of(Kind kind) noexcept {
     case Kind::source_broken:
       return {"source-broken", "The channel from an outside source cannot continue, or a standby's master is writable.",
               "Correct the error; on a standby, `set-read-only` or `promote`."};
+    case Kind::other_site:
+      return {"other-site", "A standby or a former primary takes writes, or cannot be read after an outage.",
+              "Make one of the two sites a standby with `set-source --standby`."};
     case Kind::standby:
       return {"standby", "The master is read-only, and replicates from outside the cluster.",
               "If that is intended and not declared, `set-source --standby`."};

@@ -30,7 +30,8 @@ namespace topology::mysql {
 BOOST_DESCRIBE_STRUCT(ScheduledEvent, (), (schema, name, definer))
 BOOST_DESCRIBE_STRUCT(ChannelOptions, (),
                       (connect_retry, heartbeat_period, retry_count, compression_algorithms, zstd_compression_level,
-                       privilege_checks_user, requires_row_format))
+                       privilege_checks_user, requires_row_format, primary_key_check, tls_ciphersuites, filters, delay,
+                       ignored_server_ids, do_domain_ids, ignored_domain_ids))
 
 }  // namespace topology::mysql
 

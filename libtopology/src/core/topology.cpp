@@ -91,7 +91,10 @@ void TopologyInputs::remember(const Topology& topology) {
     if (cluster.split_at != SystemTime{}) {
       splits[cluster.id] = cluster.split_at;
     }
-    if (cluster.alias != cluster.name && !alias_overrides.contains(cluster.id)) {
+    // A root that has not been probed may be a replica of another site, which must not inherit its alias.
+    const auto& root = *topology.node(cluster.root).observation;
+    const bool is_root_known = root.instance || root.check.last_checked != SystemTime();
+    if (is_root_known && cluster.alias != cluster.name && !alias_overrides.contains(cluster.id)) {
       aliases[cluster.id] = cluster.alias;
     }
     if (!cluster.domain.empty()) {
@@ -134,7 +137,7 @@ Topology Topology::build(const TopologyInputs& inputs) {
   }
   link_nodes(topology.nodes_, topology.by_key_, inputs);
   topology.clusters_ = form_clusters(topology.nodes_, inputs);
-  identify_clusters(topology.clusters_, topology.nodes_, inputs);
+  identify_clusters(topology.clusters_, topology.nodes_, topology.by_key_, inputs);
   name_clusters(topology.clusters_, topology.nodes_, inputs);
   find_errant_gtids(topology.nodes_, topology.by_key_, inputs);
   return topology;

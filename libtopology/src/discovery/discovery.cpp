@@ -98,6 +98,15 @@ void Discovery::grant_claimed_alias(const Cluster& cluster) {
   fleet_->grant_claimed_alias(cluster);
 }
 
+void Discovery::confirm_roles() {
+  fleet_->confirm_roles();
+}
+
+Discovery::SourcePath Discovery::source_path(const InstanceKey& replica) const {
+  const auto entry = fleet_->find(replica);
+  return entry ? entry->source_path : SourcePath::unknown;
+}
+
 void Discovery::set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles) {
   fleet_->set_roles(cluster, std::move(roles));
 }

@@ -73,6 +73,7 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void grant_claimed_alias(const Cluster& cluster);
   [[nodiscard]] std::vector<InstanceKey> unread_seeds() const;
   void set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles);
+  void confirm_roles() { picture_is_old_ = !std::exchange(inputs_.are_roles_complete, true) || picture_is_old_; }
   void stretch_polls(double factor) { poll_stretch_ = std::max(1.0, factor); }
   void set_boundary(ClusterBoundary boundary) { boundary_ = std::move(boundary); }
   void note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration);
@@ -118,7 +119,9 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void rename(const FleetEntryPtr& entry, const InstanceKey& wanted);
   void rename_for_neighbours(const FleetEntry& entry, const InstanceKey& name);
   boost::asio::awaitable<std::shared_ptr<const Instance>> with_fleet_names(std::shared_ptr<const Instance> instance);
-  std::shared_ptr<const Instance> with_boundary(std::shared_ptr<const Instance> instance, const Instance* before) const;
+  std::shared_ptr<const Instance> with_boundary(std::shared_ptr<const Instance> instance, const Instance& measured,
+                                                const Instance* before) const;
+  boost::asio::awaitable<Discovery::SourcePath> find_source_path(InstanceKey named, InstanceKey source);
   std::shared_ptr<const Instance> without_donors(std::shared_ptr<const Instance> instance);
   std::optional<InstanceKey> find_source(const Instance& replica, const ReplicationChannel& channel);
   boost::asio::awaitable<ObservationResult> fresh_look(FleetEntryPtr entry);

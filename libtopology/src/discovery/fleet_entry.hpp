@@ -56,6 +56,7 @@ struct FleetEntry {
   bool restored = false;   // from an earlier run
   bool announced = false;  // by DiscoveryEvents::on_observed
   bool seed = false;
+  Discovery::SourcePath source_path = Discovery::SourcePath::unknown;
   bool is_named_by_address = false;  // by a replica
   bool probed = false;               // at least once since the start
   bool has_result = false;           // a probe has ended, and Discovery::settled() waits for no other

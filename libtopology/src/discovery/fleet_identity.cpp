@@ -189,6 +189,9 @@ void Fleet::rename_for_neighbours(const FleetEntry& entry, const InstanceKey& na
         auto changed = std::make_shared<Observation>(*other->observation);
         changed->instance = with_neighbours_renamed(*changed->instance, {{entry.key, name}});
         other->observation = std::move(changed);
+        if (keys == &neighbours.replicas) {  // it may be a guest that follows a proxy
+          probe_soon(*other);
+        }
       }
     }
   }

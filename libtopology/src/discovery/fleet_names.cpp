@@ -148,6 +148,34 @@ asio::awaitable<std::shared_ptr<const Instance>> Fleet::with_fleet_names(std::sh
   co_return changed.empty() ? instance : with_neighbours_renamed(*instance, changed);
 }
 
+// A name that leads nowhere from here counts as direct, as behind NAT.
+asio::awaitable<Discovery::SourcePath> Fleet::find_source_path(InstanceKey named, InstanceKey source) {
+  using enum Discovery::SourcePath;
+  const auto entry = find(source);
+  if (!entry || !entry->measured() || entry->observation->address.empty()) {
+    co_return unknown;
+  }
+  const auto seen = entry->observation;
+  const auto is_named = [&](const std::string& host) { return plain_host(host) == plain_host(named.hostname); };
+  const std::array own{source.hostname, seen->address, seen->instance->report_host, seen->instance->full_hostname};
+  if (named.port == source.port && std::ranges::any_of(own, is_named)) {
+    co_return direct;
+  }
+  const auto addresses = co_await resolver_.addresses(named.hostname, policy_);
+  const auto is_its = [&](const std::string& each) { return plain_host(each) == plain_host(seen->address); };
+  if (addresses.empty() || (named.port == source.port && std::ranges::any_of(addresses, is_its))) {
+    co_return direct;
+  }
+  const auto snapshot = topology_;
+  const auto index = snapshot->find(source);
+  const auto is_direct = [&](NodeIndex member) {
+    const auto other = find(snapshot->node(member).key());
+    return other && other->source_path == direct;
+  };
+  co_return index&& std::ranges::any_of(snapshot->cluster_of(snapshot->node(*index)).members, is_direct) ? indirect
+                                                                                                         : unknown;
+}
+
 void Fleet::note_donor(const InstanceKey& donor, const InstanceKey& master, std::chrono::milliseconds duration) {
   donors_[donor] = {master, std::chrono::steady_clock::now() + duration};
 }

@@ -172,8 +172,11 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
     auto measured = without_donors(*outcome.instance);
     check_moved_sources(*measured);
     measured = co_await with_outside_names(entry, measured, outcome.address);
-    instance = co_await with_fleet_names(std::move(measured));
-    instance = with_boundary(std::move(instance), entry->observation->instance.get());
+    instance = co_await with_fleet_names(measured);
+    auto named_source = measured->master_key();
+    auto source = instance->master_key();
+    entry->source_path = co_await find_source_path(std::move(named_source), std::move(source));
+    instance = with_boundary(std::move(instance), *measured, entry->observation->instance.get());
     instance = with_found_replicas(entry, std::move(instance), outcome);
     name = co_await better_name(entry, instance);
     if (entry->stopped) {
@@ -231,10 +234,14 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   entry->announced = true;
 }
 
-std::shared_ptr<const Instance> Fleet::with_boundary(std::shared_ptr<const Instance> instance,
+// An outside channel keeps the name of its source as `measured` has it, since that may be a proxy.
+std::shared_ptr<const Instance> Fleet::with_boundary(std::shared_ptr<const Instance> instance, const Instance& measured,
                                                      const Instance* before) const {
+  const auto named_source = [&](const ReplicationChannel& channel) {
+    return std::ranges::find(measured.channels, channel.name, &ReplicationChannel::name)->source;
+  };
   const auto is_outside = [&](const ReplicationChannel& channel) {
-    const bool was_outside = before != nullptr && std::ranges::count(before->outside_channels, channel.source,
+    const bool was_outside = before != nullptr && std::ranges::count(before->outside_channels, named_source(channel),
                                                                      &ReplicationChannel::source) > 0;
     return boundary_ ? boundary_(*instance, channel.source).value_or(was_outside) : was_outside;
   };
@@ -243,6 +250,9 @@ std::shared_ptr<const Instance> Fleet::with_boundary(std::shared_ptr<const Insta
   }
   auto copy = std::make_shared<Instance>(*instance);
   set_apart(*copy, is_outside);
+  for (auto& channel : copy->outside_channels) {
+    channel.source = named_source(channel);
+  }
   if (copy->channels.empty()) {  // it is no replica, so its own writes count, and it does not lag
     const auto applied = MariadbGtidPosition::parse(copy->executed_gtid_set);
     const auto logged = MariadbGtidPosition::parse(copy->gtid_binlog_state);

@@ -154,6 +154,7 @@ void change_outside_channel(ServerState& state, const ChangeOutsideChannel& outs
   std::visit(Overloaded{[&](const SourceChange& source) { change_source(state, *channel, source); },
                         [&](const StartThreads& start) { switch_threads(*channel, start.threads, true); },
                         [&](const StopThreads& stop) { switch_threads(*channel, stop.threads, false); },
+                        [&](const SkipTransaction&) { switch_threads(*channel, ReplicationThreads::applier, true); },
                         [&](const ForgetSource&) { channels.erase(channel); }},
              outside.change);
 }

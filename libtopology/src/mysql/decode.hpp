@@ -36,6 +36,8 @@ struct Decoded {
 [[nodiscard]] ServerIdentity decode_identity(const ResultSet& variables);
 // Fields of the server itself: identity, role, binary log, GTID.
 [[nodiscard]] Instance decode_server(const Row& variables);
+// MariaDB 12 has more values than ON and OFF, such as NO_LOCK_NO_ADMIN. All but OFF keep writers out.
+[[nodiscard]] bool is_read_only(std::string_view value) noexcept;
 // Instance::started.
 [[nodiscard]] std::chrono::sys_seconds decode_start(const ResultSet& variables, std::chrono::seconds uptime);
 // One channel per row of SHOW REPLICA STATUS or its ancestors; group replication's own channels are left out.

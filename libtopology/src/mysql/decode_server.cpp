@@ -15,11 +15,6 @@ std::string without_newlines(std::string_view text) {
   return result;
 }
 
-// Newer servers may have more than two values ("NO_LOCK" …); all but OFF keep writers out.
-bool is_read_only(std::string_view value) noexcept {
-  return !value.empty() && value != "0" && value != "OFF";
-}
-
 template <class Number>
 Number to_number(std::string_view text) noexcept {
   Number value{};
@@ -28,6 +23,10 @@ Number to_number(std::string_view text) noexcept {
 }
 
 }  // namespace
+
+bool is_read_only(std::string_view value) noexcept {
+  return !value.empty() && value != "0" && value != "OFF";
+}
 
 std::string_view value_of(const ResultSet& variables, std::string_view name) noexcept {
   for (std::size_t i = 0; i < variables.size(); ++i) {

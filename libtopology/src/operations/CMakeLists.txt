@@ -7,7 +7,6 @@ target_sources(topology_recovery PRIVATE
   events.cpp
   moves.cpp
   outside_channel.cpp
-  outside_source.cpp
   placements.cpp
   pseudo_gtid.cpp
   questions.cpp
@@ -22,5 +21,6 @@ target_sources(topology_recovery PRIVATE
   takeover_preparation.cpp way_back.cpp)
 orchestrator_add_headers(topology recovery operations/request.hpp operations/run.hpp recovery/pseudo_gtid.hpp)
 add_subdirectory(failover)
+add_subdirectory(sites)
 add_subdirectory(rejoin)
 add_subdirectory(rebuild)

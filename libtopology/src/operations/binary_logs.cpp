@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t first_event = 4;  // follows the magic number of a binary log
 
-// Former masters and lost replicas that the topology still has, and that are to follow this server.
+// Old masters, lost replicas and guests that the topology still has, and that are to follow this server.
 std::vector<Server*> absent_replicas(Operation& operation, const Server& master) {
   std::vector<Server*> absent;
   for (const auto* list : {&operation.options.fenced, &operation.options.lost_replicas}) {
@@ -21,6 +21,11 @@ std::vector<Server*> absent_replicas(Operation& operation, const Server& master)
       if (auto& server = operation.server(key); successor == master.key() && server.instance != nullptr) {
         absent.push_back(&server);
       }
+    }
+  }
+  for (const auto& key : master.instance == nullptr ? std::vector<InstanceKey>() : master.instance->replicas) {
+    if (auto& guest = operation.server(key); guest.instance != nullptr && !guest.instance->outside_channels.empty()) {
+      absent.push_back(&guest);
     }
   }
   return absent;

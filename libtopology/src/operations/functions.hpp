@@ -34,7 +34,7 @@ Done change_role(Operation& operation, Server& server);
 Done repair(Operation& operation, Server& server);
 Done kill_query(Operation& operation, Server& server);
 
-// outside_source.cpp
+// sites/
 Done declare_source(Operation& operation, Server& master);
 Done end_source(Operation& operation, Server& master);
 Done promote_standby(Operation& operation, Server& master);

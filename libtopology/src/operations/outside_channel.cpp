@@ -1,6 +1,7 @@
 // The channel is positioned by GTID, so any member can continue where another has stopped.
 #include "operations/outside_channel.hpp"
 
+#include "core/outside_channels.hpp"
 #include "engine/waits.hpp"
 
 namespace topology::operations {
@@ -14,24 +15,101 @@ std::optional<mysql::Credentials> account_for(const InstanceKey& source, const O
   return own.replication_account;
 }
 
-Changes outside_channel_changes(const ServerState& master, const OutsideSource& source, mysql::Credentials account) {
+void copy_settings(const ReplicationChannel& channel, OutsideSource& source) {
+  source.tls = channel.tls;
+  source.options.filters = channel.filters;
+  source.options.delay = channel.sql_delay;
+  source.options.ignored_server_ids = channel.ignored_server_ids;
+  source.options.do_domain_ids = channel.do_domain_ids;
+  source.options.ignored_domain_ids = channel.ignored_domain_ids;
+}
+
+Done read_settings(Operation& operation, Server& master, ReplicationChannel channel, OutsideSource& source) {
+  const auto options = co_await master.ask(&mysql::ServerControl::read_channel_options, channel.name);
+  if (!options) {
+    co_return options.error();
+  }
+  source.options = options->is_complete ? *options : source.options;
+  source.filters_process = master.state.started;
+  copy_settings(channel, source);
+  co_return options->is_complete
+      ? Result<void>()
+      : operation.refuse(
+            Refusal::privileges,
+            "the privilege checks and other options of channel '{}' cannot be read, and would be lost; grant "
+            "SELECT on performance_schema.replication_connection_configuration and "
+            "performance_schema.replication_applier_configuration to the topology account",
+            channel.name);
+}
+
+Done store_declaration(Operation& operation, const Server& master, std::optional<OutsideSource> source) {
+  auto done = co_await operation.check_lease();
+  if (done && !master.connect_options().model) {
+    done = co_await operation.terms().declare(master.key(), std::move(source));
+  }
+  co_return done;
+}
+
+Changes outside_channel_changes(const ServerState& master, const OutsideSource& source, mysql::Credentials account,
+                                mysql::ThreadsAfterChange threads) {
   mysql::SourceChange change;
-  change.channel = source.channel;
+  change.channel = outside_channel_name;
   change.source = source.server;
   change.positioning =
       master.key == source.former_master ? mysql::Positioning::former_primary : mysql::Positioning::automatic;
   change.credentials = std::move(account);
   change.tls = source.tls;
+  change.threads = threads;
+  change.options = source.options;
+  // The source moves at each of its failovers. MySQL 8.4 would give up after ten attempts.
   change.options.connect_retry = std::chrono::seconds(1);
   if (!master.version.is_mariadb()) {
-    change.options.retry_count = 86'400;  // the default of MySQL 8.4 is 10
+    change.options.retry_count = 86'400;
   }
   Changes changes(master.semi_sync.replica_enabled ? 1 : 0, mysql::SemiSyncReplica{false});
+  if (std::ranges::count(master.outside_channels, change.channel, &ReplicationChannel::name) > 0) {
+    changes.emplace_back(ChangeOutsideChannel{mysql::StopThreads{change.channel}});
+    changes.emplace_back(ChangeOutsideChannel{mysql::ForgetSource{change.channel}});
+  }
   changes.emplace_back(ChangeOutsideChannel{std::move(change)});
   return changes;
 }
 
-Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel) {
+Done connect_to_source(Operation& operation, Server& master, OutsideSource source) {
+  auto done = Result<void>();
+  const auto* const present = outside_channel(master.state, source.server, operation.options);
+  const auto present_name = present == nullptr ? std::string(outside_channel_name) : present->name;
+  const auto channels = master.state.outside_channels;
+  for (const auto& channel : channels) {
+    if (done && (channel.name == present_name || channel.name == outside_channel_name)) {
+      done = co_await remove_outside_channel(operation, master, channel);
+    }
+  }
+  const auto changes = outside_channel_changes(master.state, source, *account_for(source.server, operation.options));
+  for (std::size_t at = 0; done && at < changes.size(); ++at) {
+    done = co_await operation.attempt(master, changes[at]);
+  }
+  if (!done || master.connect_options().model) {
+    co_return done;
+  }
+  // The source sends its first event once it has accepted the position.
+  const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
+    const auto* const channel = outside_channel(state, source.server, operation.options);
+    return channel == nullptr || channel->last_io_errno != 0 ||
+           (channel->io_thread == ThreadState::running && !channel->read_coordinates.file.empty());
+  };
+  const auto deadline = Clock::now() + operation.options.start_timeout;
+  const auto decided = co_await await_state(operation, master, is_decided, deadline);
+  const auto* const channel = outside_channel(master.state, source.server, operation.options);
+  if (!decided || (*decided && channel != nullptr && channel->last_io_errno == 0)) {
+    co_return decided ? done : decided.error();
+  }
+  co_return refusal(
+      "{} cannot replicate from {}: {}", master.key(), source.server,
+      channel == nullptr || channel->last_io_error.empty() ? "it has not connected in time" : channel->last_io_error);
+}
+
+Done stop_outside_channel(Operation& operation, Server& server, ReplicationChannel channel) {
   const auto unapplied = [&server, name = channel.name](const ServerState& state) {
     const auto now = std::ranges::find(state.outside_channels, name, &ReplicationChannel::name);
     const auto received = TransactionSet::parse(state.version.flavour,
@@ -54,6 +132,19 @@ Done remove_outside_channel(Operation& operation, Server& server, ReplicationCha
   if (!done && is_started(channel.io_thread)) {
     mysql::Change start = ChangeOutsideChannel{mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
     [[maybe_unused]] const auto started = co_await operation.attempt(server, std::move(start));
+  }
+  if (done) {
+    mysql::Change stop_both = ChangeOutsideChannel{mysql::StopThreads{channel.name}};
+    done = co_await operation.attempt(server, std::move(stop_both));
+  }
+  co_return done;
+}
+
+// The next channel fetches again what a delay holds back.
+Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel) {
+  auto done = Result<void>();
+  if (channel.sql_delay.count() == 0) {
+    done = co_await stop_outside_channel(operation, server, channel);
   }
   if (done) {
     mysql::Change removal = ChangeOutsideChannel{mysql::ForgetSource{channel.name}};

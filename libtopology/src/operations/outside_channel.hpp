@@ -23,11 +23,25 @@ namespace topology::operations {
   return source ? outside_channel(server.state, source->server, operation.options) : nullptr;
 }
 
-// Creates and starts the channel. The semi-sync replica role ends first, or the source would count on this server.
-[[nodiscard]] Changes outside_channel_changes(const ServerState& master, const OutsideSource& source,
-                                              mysql::Credentials account);
+// Takes what a probe shows of the channel: its TLS settings, filters and delay.
+void copy_settings(const ReplicationChannel& channel, OutsideSource& source);
+// The same with the options that only a further reading shows. Errors: Refusal::privileges if some cannot be read.
+[[nodiscard]] Done read_settings(Operation& operation, Server& master, ReplicationChannel channel,
+                                 OutsideSource& source);
 
-// Applies the relay log first, because the source may have purged those transactions.
+// A dry run stores nothing.
+[[nodiscard]] Done store_declaration(Operation& operation, const Server& master, std::optional<OutsideSource> source);
+
+// Creates or replaces the channel, and starts it. The semi-sync replica role ends first, or the source would count on
+// this server.
+[[nodiscard]] Changes outside_channel_changes(const ServerState& master, const OutsideSource& source,
+                                              mysql::Credentials account,
+                                              mysql::ThreadsAfterChange threads = mysql::ThreadsAfterChange::both);
+// Replaces any channel from that source or with that name, and returns when the source has accepted the position.
+[[nodiscard]] Done connect_to_source(Operation& operation, Server& master, OutsideSource source);
+
+// Both apply the relay log first, because the source may have purged those transactions.
+[[nodiscard]] Done stop_outside_channel(Operation& operation, Server& server, ReplicationChannel channel);
 [[nodiscard]] Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel);
 
 }  // namespace topology::operations

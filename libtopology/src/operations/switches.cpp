@@ -11,6 +11,7 @@
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
+#include "operations/outside_channel.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::operations {
@@ -253,12 +254,53 @@ Done prepare_reopening(Operation& operation, Server& server) {
   co_return done;
 }
 
+Result<Changes> thread_changes(const Server& master, const ReplicationChannel& channel, Kind kind) {
+  if (kind == Kind::skip) {
+    return skip_changes(master, channel);
+  }
+  Changes changes(kind == Kind::start ? 0 : 1, StopThreads{channel.name});
+  changes.insert(changes.end(), kind == Kind::stop ? 0 : 1, StartThreads{channel.name});
+  return changes;
+}
+
+// The master of a standby or of a fed cluster has no other channel.
+Done change_declared_channel(Operation& operation, Server& master, ReplicationChannel channel) {
+  const auto kind = operation.row->kind;
+  const auto source = *outside_source_of(operation, master);
+  if (kind == Kind::credentials) {
+    const auto* const command = source.is_standby ? "set-source --standby" : "set-source";
+    co_return refusal("{} gives the channel from {} the account of its configuration", command, source.server);
+  }
+  const auto changes = thread_changes(master, channel, kind);
+  auto done = changes ? Result<void>() : changes.error();
+  for (std::size_t at = 0; done && at < changes->size(); ++at) {
+    auto change = std::visit(
+        [](const auto& each) -> mysql::Change {
+          if constexpr (std::is_constructible_v<decltype(mysql::ChangeOutsideChannel::change), decltype(each)>) {
+            return mysql::ChangeOutsideChannel{each};
+          } else {
+            return each;
+          }
+        },
+        (*changes)[at]);
+    done = co_await operation.attempt(master, std::move(change));
+  }
+  co_return done;
+}
+
 }  // namespace
 
 Done change_replication(Operation& operation, Server& replica) {
   const auto kind = operation.row->kind;
   if (kind == Kind::reset && replica.state.channels.empty()) {
     co_return Result<void>();
+  }
+  constexpr std::array for_any_channel{Kind::start, Kind::stop, Kind::restart, Kind::skip, Kind::credentials};
+  if (const auto* const declared = declared_channel(operation, replica);
+      declared != nullptr && replica.state.channels.empty() && std::ranges::count(for_any_channel, kind) > 0) {
+    const auto outside = *declared;
+    const auto done = co_await change_declared_channel(operation, replica, outside);
+    co_return done;
   }
   const auto channel = channel_of(operation, replica);
   if (!channel) {

@@ -46,20 +46,40 @@ Done open_ring(Operation& operation, Server& master, Server& candidate, const Ta
   co_return done;
 }
 
-// A repair gives the declared channel to whichever server is the master afterwards. Any other channel goes only if the
-// old master needs its name.
+// The options of the declared channel are stored as they are now, if they can be read.
+Done store_channel_options(Operation& operation, Server& master, ReplicationChannel channel) {
+  const auto before = *outside_source_of(operation, master);
+  auto source = before;
+  const auto read = co_await read_settings(operation, master, std::move(channel), source);
+  source.options.filters = before.options.filters;  // see follow_outside_sources()
+  source.filters_process = before.filters_process;
+  if (!read || source == before) {
+    co_return Result<void>();
+  }
+  const auto done = co_await store_declaration(operation, master, std::move(source));
+  co_return done;
+}
+
+// A repair gives the declared channel to whichever server is the master afterwards. Any other channel goes if it runs,
+// or if the old master needs its name.
 Done give_up_outside_channels(Operation& operation, Server& master, const TakeoverPlan& plan) {
   const auto* const declared = declared_channel(operation, master);
   const auto declared_name = declared == nullptr ? std::nullopt : std::optional(declared->name);
   auto channels = master.state.outside_channels;
   std::erase_if(channels, [&](const ReplicationChannel& each) {
-    return each.name != plan.channel && each.name != declared_name;
+    return each.name != plan.channel && each.name != declared_name && !is_started(each.io_thread) &&
+           !is_started(each.sql_thread);
   });
   auto done = Result<void>();
   for (std::size_t at = 0; done && at < channels.size(); ++at) {
     const auto& channel = channels[at];
     const bool is_declared = channel.name == declared_name;
-    done = co_await remove_outside_channel(operation, master, channel);
+    if (is_declared) {
+      done = co_await store_channel_options(operation, master, channel);
+    }
+    if (done) {
+      done = co_await remove_outside_channel(operation, master, channel);
+    }
     if (done && !is_declared) {
       operation.report.warnings.push_back(
           format("channel '{}' of {} from {} is removed, also if the switchover fails; create it again on the master",

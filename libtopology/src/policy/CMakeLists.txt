@@ -23,6 +23,7 @@ target_sources(topology_supervisor PRIVATE
   own_settings.cpp
   obstacles.cpp
   operation_locks.cpp
+  guests.cpp
   outside_sources.cpp
   plan.cpp
   planning.cpp

@@ -12,7 +12,9 @@ namespace topology {
 BOOST_DESCRIBE_STRUCT(RewindProgress, (),
                       (stage, data_id, logged, transactions, target, slave_position, saved_to, destroyed))
 BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
-BOOST_DESCRIBE_STRUCT(OutsideSource, (), (server, channel, tls, is_standby, former_master, is_closing))
+BOOST_DESCRIBE_STRUCT(OutsideSource, (),
+                      (server, channel, tls, is_standby, former_master, is_closing, options, filters_process,
+                       next_server, site, domains, was_standby, is_promoting, defect, stalled_since))
 
 }  // namespace topology
 
@@ -31,7 +33,8 @@ BOOST_DESCRIBE_STRUCT(RaisedLimit, (), (configured, previous, raised))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
                        unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining))
-BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master))
+BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master, options))
+BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
 BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
 BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded, started))
@@ -41,7 +44,7 @@ BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
                        interrupted, limits_timeout, master_address, departed, restoration, source, undeclared_sources,
-                       is_closed_by_hand, log_starts, stream, second_writers, starts))
+                       is_closed_by_hand, log_starts, stream, second_writers, starts, guests))
 
 namespace {
 

@@ -41,8 +41,24 @@ struct KeptReplica {
 struct UndeclaredSource {
   InstanceKey server{};
   InstanceKey master{};  // that was last seen with its channel; none if the channel is to be removed from every member
+  mysql::ChannelOptions options{};  // its filters, for a later set-source
 
   friend bool operator==(const UndeclaredSource&, const UndeclaredSource&) = default;
+};
+
+// A server outside the cluster that replicates from a member, or from another guest; see policy/guests.hpp.
+struct Guest {
+  enum class Role {
+    reader,
+    standby,
+    former_primary,  // this cluster was promoted without proof that the server takes no writes
+  };
+  InstanceKey server{};
+  Role role = Role::reader;
+  std::chrono::sys_seconds stalled_since{};  // see OutsideSource
+  std::chrono::sys_seconds sought_until{};   // zero once it has been discovered
+
+  friend bool operator==(const Guest&, const Guest&) = default;
 };
 
 // When a rebuild has deleted a member's binary logs.
@@ -105,6 +121,7 @@ struct ClusterRecord {
   Stream stream{};
   std::vector<InstanceKey> second_writers{};  // by --allow second-writer, until they are read-only again
   std::vector<MemberStart> starts{};
+  std::vector<Guest> guests{};
 
   [[nodiscard]] bool is_standby() const noexcept { return source && source->is_standby; }
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
@@ -130,6 +147,9 @@ struct ClusterRecord {
   // For an event that cannot be refused. Returns whether the term has changed.
   bool observe(const recovery::TermEvent& event);
 
+  [[nodiscard]] bool has_guest(const InstanceKey& server) const {
+    return std::ranges::count(guests, server, &Guest::server) > 0;
+  }
   // An empty one if nothing is on record.
   [[nodiscard]] MemberStart start_of(const InstanceKey& server) const;
   // The semi-sync settings that the servers had before any declaration ask for the proof of `wait`.

@@ -20,7 +20,7 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
     // Only a ping shows that the commits of a master without replicas wait.
     const bool is_watched = !replicas.empty() || (!node.master && node.instance() != nullptr &&
                                                   settings.analysis.settings_of(cluster).write_alone_after.count() > 0);
-    if (!is_watched || node.matches(settings.analysis.ignore)) {
+    if (!is_watched || cluster.is_guest || node.matches(settings.analysis.ignore)) {
       continue;
     }
     WatchedMaster master;

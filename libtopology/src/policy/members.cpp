@@ -7,6 +7,7 @@
 #include "core/format.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
+#include "policy/guests.hpp"
 #include "policy/lost_downtime.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/destroyed.hpp"
@@ -24,8 +25,9 @@ bool belongs_elsewhere(const Node& node, const Cluster& cluster, const Topology&
   const auto& other = topology.cluster_of(node);
   const bool has_own_alias =
       other.alias != other.name && other.alias != cluster.alias && cluster.claimed_alias != other.alias;
-  return &other != &cluster && (has_own_alias || (other.members.size() > 1 && other.claimed_alias.empty() &&
-                                                  serving_master(topology, other) != nullptr));
+  return &other != &cluster &&
+         (other.is_guest || has_own_alias ||
+          (other.members.size() > 1 && other.claimed_alias.empty() && serving_master(topology, other) != nullptr));
 }
 
 std::vector<NodeIndex> left_with(const Node& old_master, const Topology& topology) {
@@ -70,9 +72,15 @@ class MemberAssessment {
                   : is_old_master                    ? Role::old_master
                   : status.source || node.upstream() ? Role::replica
                                                      : Role::none;
+    const auto& outside = view_.record_of(topology_.cluster_of(master_).id).source;
+    if (outside && &node == &master_) {
+      status.source = outside->server;
+    }
     if (instance != nullptr && node.observation->check.last_check_valid) {
       using enum MemberStatus::SemiSync;
-      status.lag = status.source ? instance->lag : std::nullopt;
+      status.lag = outside && &node == &master_ ? lag_behind_source(node, outside->stalled_since, view_.now)
+                   : status.source              ? instance->lag
+                                                : std::nullopt;
       status.semi_sync = recovery::is_acknowledging(node) && &node != &master_       ? replica
                          : instance->semi_sync.master_status && !instance->read_only ? source
                                                                                      : off;

@@ -8,9 +8,14 @@ namespace topology::supervisor {
 // Rules of plan().
 [[nodiscard]] std::vector<Repair> move_outside_channel(const ClusterState& state);
 
-// Notes the channels that nobody has declared. `master` is the record's last writer, with a current probe.
+// Notes the settings of the declared channel, and the channels that are not declared. `master` is the record's last
+// writer, with a current probe.
 void follow_outside_sources(ClusterRecord& record, const Node& master, const FleetView& view,
                             const SupervisorPolicy& policy);
+
+// Adds the cluster's source and guests, and the points about them.
+void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetView& view,
+                  const SupervisorPolicy& policy);
 
 // Replaces or ends the declaration. `durability` is what the cluster declares for its writes.
 [[nodiscard]] ClusterRecord with_source(ClusterRecord record, std::optional<OutsideSource> source,

@@ -61,7 +61,7 @@ void follow_operators(SupervisorPolicy& policy, const std::function<AnnotationsP
   };
   for (auto* filter : {&policy.analysis.recovers_master, &policy.analysis.recovers_intermediate_master}) {
     *filter = [=, configured = *filter](const Cluster& cluster) {
-      return configured(cluster) || protection_of(cluster);
+      return !cluster.is_guest && (configured(cluster) || protection_of(cluster));
     };
   }
   policy.durability = [=, configured = policy.durability](const Cluster& cluster) {

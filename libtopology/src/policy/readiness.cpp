@@ -7,10 +7,9 @@
 #include <utility>
 
 #include "core/format.hpp"
-#include "core/outside_channels.hpp"
-#include "operations/outside_channel.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/intent.hpp"
+#include "policy/outside_sources.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_action.hpp"
@@ -90,7 +89,7 @@ class Assessment {
           "if it fails, relocate its replicas below another node");
       return std::move(result_);
     }
-    add_outside_sources();
+    add_boundary(result_, master_, facts_.view, facts_.policy);
     add(unrecognized_writer(master_, facts_.view));
     add_successor();
     for (const auto index : cluster_.members) {
@@ -140,38 +139,6 @@ class Assessment {
       finding.downtime = {downtime->owner, downtime->reason, downtime->begins_at, downtime->ends_at};
     }
     return finding;
-  }
-
-  void add_outside_sources() {
-    const auto* master = master_.instance();
-    if (master == nullptr) {
-      return;
-    }
-    const auto& record = facts_.view.record_of(cluster_.id);
-    const auto* const declared =
-        record.source ? operations::outside_channel(*master, record.source->server, facts_.policy.operations) : nullptr;
-    if (record.is_standby()) {
-      const auto lag = declared == nullptr ? std::nullopt : declared->behind_source;
-      add(Severity::note, Kind::standby, master_.key(),
-          format("the cluster is a read-only standby of {}{}", record.source->server,
-                 lag ? format(", and is {} s behind", lag->count()) : ""));
-    }
-    std::string sources;
-    for (const auto& channel : all_channels(*master)) {
-      const auto source = topology_.find(channel.source);
-      const bool is_member = (source && topology_.node(*source).cluster == master_.cluster &&
-                              topology_.node(*source).instance() != nullptr) ||
-                             (master_.is_co_master && channel.source == master->master_key());
-      const bool is_declared = declared != nullptr && declared->name == channel.name;
-      if (channel.source.is_valid() && is_started(channel.io_thread) && !is_member && !is_declared) {
-        sources += (sources.empty() ? "" : ", ") + channel.source.to_string();
-      }
-    }
-    if (!sources.empty()) {
-      add(Severity::weakens, Kind::outside_source, master_.key(),
-          "it replicates from " + sources + ", outside this cluster; its successor would not",
-          "declare the source with set-source");
-    }
   }
 
   [[nodiscard]] const mysql::FailoverSettings* settings_of(const InstanceKey& key) const {

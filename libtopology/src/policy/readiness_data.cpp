@@ -32,7 +32,7 @@ class DataPoints {
         notes_(notes) {}
 
   std::vector<ReadinessPoint> run() && {
-    if (answers_ && master_.read_only && !master_.is_replica()) {
+    if (answers_ && master_.read_only && !master_.is_replica() && master_.outside_channels.empty()) {
       add_lost_history();
     }
     if (lost_.rules.needs_proof && choice_.successor) {
@@ -49,7 +49,7 @@ class DataPoints {
   using Severity = ReadinessPoint::Severity;
 
   // A replica that was probed later may have what the master wrote just before it became read-only; the next probe
-  // corrects that.
+  // corrects that. A master with an outside channel does not stand still.
   void add_lost_history() {
     std::vector<const ServerState*> states;
     for (const auto* replica : recovery::readable_among(replicas_)) {

@@ -47,6 +47,10 @@ std::string restart_with(const JudgedServer& server, std::string_view option) {
 
 std::optional<Point> binary_log(const JudgedServer& server) {
   const auto& instance = server.instance;
+  if (instance.has_binlog_in_innodb()) {
+    return point(Severity::prevents, Kind::binary_log, "its binary log is stored in InnoDB, which is not supported",
+                 "remove binlog_storage_engine from its option file, and restart it");
+  }
   if (!server.if_unfit) {
     return std::nullopt;
   }

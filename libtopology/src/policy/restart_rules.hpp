@@ -11,7 +11,8 @@ namespace topology::supervisor {
 inline constexpr std::chrono::seconds shutdown_grace{30};
 
 // What the record should say of a member of a protected cluster, given its settings.
-[[nodiscard]] MemberStart wanted_start(MemberStart known, const Instance& server, const mysql::FailoverSettings& settings);
+[[nodiscard]] MemberStart wanted_start(MemberStart known, const Instance& server,
+                                       const mysql::FailoverSettings& settings);
 
 // The writer has restarted, and is read-only for no other known reason than the super_read_only that orchestrator has
 // persisted. `writer` is its last probe, and may be null.

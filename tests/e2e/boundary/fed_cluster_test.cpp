@@ -167,6 +167,44 @@ TEST_CASE("A MySQL master keeps its outside channel", "[.][mysql]") {
   check_fed_cluster(sandbox::Flavour::mysql);
 }
 
+TEST_CASE("setup writes the configuration of a second group with the accounts that a copy has") {
+  e2e::Newcomer user(sandbox::Flavour::mariadb);
+  const Command first{"--account", "guard", "--apply"};
+  REQUIRE(user.setup(first).exit_status == 0);
+  const auto east = user.here + "/out/orchestrator.conf.json";
+  auto& source = user.cluster.servers[0];
+  auto& master = user.cluster.servers[1];
+  auto& replica = user.cluster.servers[2];
+  const auto logged = source.query("SELECT @@gtid_binlog_pos").scalar();
+  REQUIRE(support::wait_until([&] { return master.query("SELECT @@gtid_binlog_pos").scalar() == logged; }, patience));
+  replica.execute("STOP REPLICA");
+  replica.execute("CHANGE MASTER TO MASTER_HOST = '" + master.host() +
+                  "', MASTER_PORT = " + std::to_string(master.port()));
+  replica.execute("START REPLICA");
+  REQUIRE(support::wait_until([&] { return !master.query("SHOW REPLICA HOSTS").empty(); }, patience));
+
+  Command second{"setup", master.endpoint(), "--alias", "west", "--source", source.endpoint(), "--standby", "--apply"};
+  second.insert(second.end(),
+                {"--output", user.here + "/west", "--listen", "127.0.0.1:" + std::to_string(user.port.port())});
+  auto with_name = second;
+  with_name.insert(with_name.end(), {"--account", "guard"});
+  CHECK(e2e::contains(user.administer(with_name).errors, "--accounts-from"));
+  second.insert(second.end(), {"--accounts-from", east});
+  const auto applied = user.administer(second);
+  INFO(applied.output << applied.errors);
+  REQUIRE(applied.exit_status == 0);
+  CHECK(master.query("SELECT @@gtid_binlog_pos").scalar() == logged);
+
+  user.start_node(user.here + "/west");
+  const e2e::Client feeder([&] { return source.endpoint(); });
+  source.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+  REQUIRE(user.shows("disable-semi-sync-replica " + master.endpoint(), ""));
+  REQUIRE(user.shows("set-source " + master.endpoint() + " " + source.endpoint() + " --standby", "read-only standby"));
+  CHECK(user.shows("which-cluster-master west", master.endpoint()));
+  CHECK(follows(replica, source));
+  CHECK(user.administer(second).exit_status == 0);
+}
+
 TEST_CASE("setup prepares a standby that replicates already, and logs nothing on it") {
   FedCluster shop(sandbox::Flavour::mariadb);
   auto& master = shop.servers[0];

@@ -1,5 +1,6 @@
 // Two sites with one orchestrator group each, of which one is a standby.
 #include "boundary/boundary.hpp"
+#include "topology/rewind.hpp"
 
 namespace {
 
@@ -7,22 +8,32 @@ using namespace e2e::boundary;
 using e2e::patience;
 
 struct Site {
-  Site(const e2e::Network& network, const std::string& alias, std::size_t first_host, sandbox::Flavour flavour)
-      : servers(network,
-                e2e::WatchedCluster::available({.alias = alias,
-                                                .flavour = flavour,
-                                                .first_host = first_host,
-                                                .semi_sync = sandbox::SemiSync::on,
-                                                .settings = {"sync-binlog=1", "innodb-flush-log-at-trx-commit=1"}})) {
+  Site(const e2e::Network& network, const std::string& alias, std::size_t first_host, sandbox::Flavour flavour,
+       const std::string& version)
+      : servers(network, e2e::WatchedCluster::available(
+                             {.alias = alias,
+                              .flavour = flavour,
+                              .first_host = first_host,
+                              .semi_sync = sandbox::SemiSync::on,
+                              .settings = {"sync-binlog=1", "innodb-flush-log-at-trx-commit=1", "binlog-format=ROW"},
+                              .version = version})) {
+    const auto release = topology::parse_server_version(servers[0].query("SELECT @@version").scalar(), "");
+    for (const auto& each : topology::rewind_privileges(release))
+      servers[0].execute("GRANT " + each + " ON *.* TO recovery");
+    const auto* const logged =
+        flavour == sandbox::Flavour::mysql ? "SELECT @@gtid_executed" : "SELECT @@gtid_binlog_pos";
+    for (const std::size_t number : {1U, 2U}) {
+      REQUIRE(support::wait_until(
+          [&] { return servers[number].query(logged).scalar() == servers[0].query(logged).scalar(); }, patience));
+    }
     forget_history(servers);
     servers.set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
   }
 
-  // Each group sees only its own site.
-  void start(const e2e::DatabaseCluster& other) {
+  void start() {
     node.configure(e2e::WatchedCluster::with_recovery(
         {{"ClusterNameToAlias", "{" + e2e::quoted(servers.name_pattern()) + ": " + e2e::quoted(servers.alias()) + "}"},
-         {"DiscoveryIgnoreReplicaHostnameFilters", "[" + e2e::quoted(other.name_pattern()) + "]"},
+         {"RebuildSaveDirectory", e2e::quoted(directory.path().string())},
          {"Clusters", R"([{"Match": "*", "Durability": "wait"}])"},
          {"AutoRejoinDeposedMaster", "true"},
          {"RecoverNonWriteableMaster", "true"},
@@ -79,65 +90,121 @@ void check_standby_recovers(Site& west, Site& east) {
   CHECK(west.is_closed());
 }
 
-void change_site(Site& from, Site& to, const Command& close, const Command& promote) {
-  const auto epoch = from.published_epoch();
-  REQUIRE(from.dba.gets(close, 0, "read-only standby"));
+// The client writes to the site that was published last.
+struct TwoSites {
+  explicit TwoSites(sandbox::Flavour flavour, const std::string& east_version = {},
+                    const std::string& west_version = {})
+      : east(network, "east", 0, flavour, east_version), west(network, "west", 3, flavour, west_version) {
+    east.start();
+    west.start();
+    REQUIRE(support::wait_until([&] { return east.published_epoch() > 0 && west.published_epoch() > 0; }, patience));
+    std::filesystem::remove(west.published);
+    client.emplace(
+        [this] { return (west.published_epoch() > east.published_epoch() ? west : east).published_master(); });
+    REQUIRE(west.dba.gets(command("Build a standby", 0), 0, "read-only standby"));
+    REQUIRE(west.dba.sees(command("Build a standby", 1), 0, "is a read-only standby of " + east.servers[0].endpoint()));
+  }
+
+  [[nodiscard]] Command command(const std::string& heading, std::size_t number) {
+    return with_names(guide_commands(heading).at(number), {{"east-db:3306", east.servers[0].endpoint()},
+                                                           {"west-db:3306", west.servers[0].endpoint()},
+                                                           {"db1:3306", east.servers[0].endpoint()},
+                                                           {"db2:3306", east.servers[1].endpoint()},
+                                                           {"https://orc-west:3000", west.node.url()}});
+  }
+
+  void check_no_row_is_lost() {
+    REQUIRE(client->makes_progress(5, patience));
+    client->stop();
+    CHECK(std::stoull(east.servers[0].query("SELECT COUNT(*) FROM app.written").scalar()) >=
+          client->acknowledged().size());
+    for (std::size_t number = 0; number < west.servers.size(); ++number) {
+      CHECK(support::wait_until([&] { return rows_of(west.servers[number]) == rows_of(east.servers[0]); }, patience));
+    }
+  }
+
+  const e2e::Network network{6, e2e::Network::Use::loopback};
+  Site east;
+  Site west;
+  std::optional<e2e::Client> client;
+};
+
+void check_changed(Site& from, Site& to) {
   CHECK(from.is_closed());
-  REQUIRE(to.dba.gets(promote, 0, "takes writes"));
   CHECK(to.servers.waits_for_replicas(to.servers.find(to.master().endpoint()).value()));
   REQUIRE(to.dba.sees({"status"}, 0, "semi-sync  yes"));
-  REQUIRE(from.dba.sees({"status"}, 0, ""));
-  CHECK(support::wait_until([&] { return to.published_epoch() > epoch; }, patience));
+  REQUIRE(from.dba.sees({"status"}, 0, "is a read-only standby"));
+  CHECK(to.dba.gets({"audit-recovery", to.servers.alias()}, 0, "LOSSLESS"));
+  CHECK(support::wait_until([&] { return to.published_epoch() > from.published_epoch(); }, patience));
 }
 
 void check_two_sites(sandbox::Flavour flavour) {
-  const e2e::Network network(6, e2e::Network::Use::loopback);
-  Site east(network, "east", 0, flavour);
-  Site west(network, "west", 3, flavour);
-  east.start(west.servers);
-  west.start(east.servers);
-  std::atomic<Site*> active = &east;
-  e2e::Client client([&] { return active.load()->published_master(); });
-  REQUIRE(client.makes_progress(5, patience));
-  auto commands = guide_commands("Move to another cluster or site");
-  REQUIRE(commands.size() == 4);
-  for (auto& command : commands) {
-    command = with_names(command,
-                         {{"east-db:3306", east.servers[0].endpoint()}, {"west-db:3306", west.servers[0].endpoint()}});
-  }
-
-  REQUIRE(west.dba.gets(commands[0], 0, "read-only standby"));
-  REQUIRE(west.dba.sees(commands[1], 0, "is a read-only standby of " + east.servers[0].endpoint()));
+  TwoSites sites(flavour);
+  auto& east = sites.east;
+  auto& west = sites.west;
+  auto& client = *sites.client;
+  const auto promote = sites.command("Change the site", 2);
   for (const auto& server : {west.servers[0].endpoint(), west.servers[1].endpoint()}) {
     CHECK(west.dba.gets({"set-writeable", server, "--force", "--accept-data-loss"}, 1, "use promote"));
   }
   CHECK(west.dba.gets({"remove-source", "west"}, 1, "use promote"));
-  CHECK(west.dba.gets(commands[3], 1, "takes writes; make it read-only first"));
+  CHECK(west.dba.gets(promote, 1, "takes writes; make it read-only first"));
   CHECK(west.dba.gets({"promote", "west", "--allow", "second-writer"}, 1, "--accept-data-loss"));
-  const auto epoch = east.published_epoch();
   CHECK(east.dba.gets({"promote", "east"}, 1, "is no standby"));
+  REQUIRE(east.dba.sees({"status", "east"}, 0, " standby "));
+  CHECK(east.dba.gets({"stop-replica", west.servers[1].endpoint()}, 1, "is a guest"));
   check_standby_recovers(west, east);
-  CHECK(east.published_epoch() < epoch + 100'000);  // a new origin would add the microseconds since the start
 
-  change_site(east, west, commands[2], commands[3]);
-  active = &west;
+  REQUIRE(west.dba.gets({"stop-replica", west.servers[0].endpoint()}, 0, ""));
+  CHECK(east.dba.gets(sites.command("Change the site", 0), 1, "does not replicate"));
+  CHECK_FALSE(east.is_closed());
+  REQUIRE(west.dba.gets({"start-replica", west.servers[0].endpoint()}, 0, ""));
+  REQUIRE(follows(west.servers[0], east.servers[0]));
+
+  REQUIRE(east.dba.gets(sites.command("Change the site", 0), 0, "LOSSLESS"));
+  check_changed(east, west);
+  CHECK(east.dba.gets(sites.command("Change the site", 0), 0, "takes writes already"));
   REQUIRE(client.makes_progress(5, patience));
   REQUIRE(follows(east.servers[2], west.servers[0]));
-  change_site(west, east, commands[0], {"promote", "east"});
-  active = &east;
-  REQUIRE(client.makes_progress(5, patience));
-  client.stop();
-  CHECK(std::stoull(east.servers[0].query("SELECT COUNT(*) FROM app.written").scalar()) >=
-        client.acknowledged().size());
-  for (std::size_t number = 0; number < west.servers.size(); ++number) {
-    CHECK(support::wait_until([&] { return rows_of(west.servers[number]) == rows_of(east.servers[0]); }, patience));
-  }
+  REQUIRE(west.dba.gets(sites.command("Build a standby", 0), 0, "read-only standby"));
+  REQUIRE(east.dba.gets({"promote", "east"}, 0, "takes writes"));
+  check_changed(west, east);
+  sites.check_no_row_is_lost();
+}
 
+void check_lost_site(sandbox::Flavour flavour) {
+  TwoSites sites(flavour);
+  auto& east = sites.east;
+  auto& west = sites.west;
+  REQUIRE(east.dba.sees({"status", "east"}, 0, " standby "));
+  REQUIRE(follows(west.servers[0], east.servers[0]));
+  west.servers[0].execute(is_mysql(west.servers[0]) ? "STOP REPLICA" : "STOP ALL REPLICAS");
+  REQUIRE(follows(east.servers[1], east.servers[0]));
+  REQUIRE(east.dba.gets({"retire", east.servers[2].endpoint()}, 0, ""));
   east.node.kill();
   east.servers[0].kill();
-  CHECK(west.dba.gets(commands[3], 1, "cannot be read"));
+  east.servers[1].kill();
+
+  CHECK(west.dba.gets({"promote", "west"}, 1, "cannot be read"));
   CHECK(west.is_closed());
-  REQUIRE(west.dba.gets({"promote", "west", "--accept-data-loss"}, 0, "takes writes"));
+  REQUIRE(west.dba.gets(sites.command("When a site is lost", 0), 0, "takes writes"));
+  CHECK(west.dba.gets({"audit-recovery", "west"}, 0, "UNKNOWN"));
+  REQUIRE(sites.client->makes_progress(5, patience));
+
+  east.servers.start(0);
+  east.servers.start(1);
+  east.node.start();
+  REQUIRE(east.dba.sees({"status", "east"}, 2, "takes writes at another site"));
+  REQUIRE(support::wait_until([&] { return e2e::contains(east.node.log(), "is not recovered"); }, patience));
+  CHECK(east.is_closed());
+  CHECK(east.dba.gets(sites.command("Change the site", 1), 1, "lacks"));
+  for (const std::size_t number : {1U, 2U, 3U})
+    REQUIRE(east.dba.gets(sites.command("When a site is lost", number), 0, ""));
+  REQUIRE(east.dba.sees({"status", "east"}, 0, "is a read-only standby"));
+  sites.client->stop();
+  for (const std::size_t number : {0U, 1U}) {
+    CHECK(support::wait_until([&] { return rows_of(east.servers[number]) == rows_of(west.servers[0]); }, patience));
+  }
 }
 
 TEST_CASE("A standby fails over without taking writes, and the site changes twice without losing a row") {
@@ -146,6 +213,30 @@ TEST_CASE("A standby fails over without taking writes, and the site changes twic
 
 TEST_CASE("A MySQL standby fails over, and the site changes twice", "[.][mysql]") {
   check_two_sites(sandbox::Flavour::mysql);
+}
+
+TEST_CASE("MySQL 8.0 is upgraded to 8.4 through a new cluster, and the way back works", "[.][mysql]") {
+  TwoSites sites(sandbox::Flavour::mysql, "8.0.33", "8.4.2");
+  auto& east = sites.east;
+  auto& west = sites.west;
+  auto change = sites.command("Change the site", 0);
+  CHECK(east.dba.gets(change, 1, "--allow version"));
+  CHECK_FALSE(east.is_closed());
+  change.insert(change.end(), {"--allow", "version"});
+  REQUIRE(east.dba.gets(change, 0, "LOSSLESS"));
+  check_changed(east, west);
+  REQUIRE(follows(east.servers[2], west.servers[0]));
+  REQUIRE(west.dba.gets({"switch-site", "west", "east", "--to-api", east.node.url()}, 0, "LOSSLESS"));
+  check_changed(west, east);
+  sites.check_no_row_is_lost();
+}
+
+TEST_CASE("A lost site stays read-only when it returns, and is rewound to a standby") {
+  check_lost_site(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("A lost MySQL site is rewound to a standby", "[.][mysql]") {
+  check_lost_site(sandbox::Flavour::mysql);
 }
 
 }  // namespace

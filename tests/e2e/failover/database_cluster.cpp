@@ -98,8 +98,8 @@ std::string large_insert(std::size_t megabytes) {
   return statement;
 }
 
-sandbox::DatabasePrograms programs_of(sandbox::Flavour flavour) {
-  auto found = sandbox::find_database(flavour);
+sandbox::DatabasePrograms programs_of(const ClusterPlan& plan) {
+  auto found = plan.version.empty() ? sandbox::find_database(plan.flavour) : sandbox::find_mysql(plan.version);
   if (!found) throw std::runtime_error(found.reason);
   return *std::move(found.program);
 }
@@ -123,7 +123,7 @@ void pass_torn_logs(sandbox::Server& replica, sandbox::Server& master) {
 }  // namespace
 
 DatabaseCluster::DatabaseCluster(const Network& network, const ClusterPlan& plan)
-    : network_(network), plan_(plan), programs_(programs_of(plan.flavour)) {
+    : network_(network), plan_(plan), programs_(programs_of(plan)) {
   for (std::size_t number = 0; number < plan.servers; ++number) {
     sandbox::ServerOptions options;
     options.name = plan.alias + std::to_string(number + 1);

@@ -25,6 +25,7 @@ struct ClusterPlan {
   sandbox::ReplicationTimers timers = sandbox::server_default_timers;
   std::vector<std::string> settings{};  // for the option file of each server
   bool shows_option_file = false;       // status sees that the master would start writable
+  std::string version{};                // of MySQL; "" is the default of sandbox::find_mysql()
 };
 
 // Up and replicating when the constructor returns, with the table app.written of the clients; killed and removed by the

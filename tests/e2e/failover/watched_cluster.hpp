@@ -36,7 +36,8 @@ struct WatchedCluster {
       : network(plan.servers, use), servers(network, available(plan)) {}
 
   static ClusterPlan available(const ClusterPlan& plan) {
-    static_cast<void>(sandbox::found_or_skip(sandbox::find_database(plan.flavour)));
+    static_cast<void>(sandbox::found_or_skip(plan.version.empty() ? sandbox::find_database(plan.flavour)
+                                                                  : sandbox::find_mysql(plan.version)));
     return plan;
   }
 

@@ -216,6 +216,42 @@ tests:
           - {labels: '{alertname="OrchestratorClusterTakesNoWrites"}', value: 1}
           - {labels: '{alertname="OrchestratorFormerMasterWritable"}', value: 1}
 
+  - name: a critical problem of every aspect pages
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orchestrator",instance="a"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="writes",aspect="writes",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="fencing",aspect="fencing",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="endpoints",aspect="endpoints",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="protection",aspect="protection",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="failover",aspect="failover",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="replication",aspect="replication",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="durability",aspect="durability",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="settings",aspect="settings",level="critical"}', values: 1x30}
+      - {series: 'orchestrator_cluster_problems{job="orchestrator",cluster="switchover",aspect="switchover",level="critical"}', values: 1x30}
+    promql_expr_test:
+      - expr: count(group by (cluster) (ALERTS{alertstate="firing",severity="critical"}))
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{}', value: 9}
+      - expr: count(ALERTS{alertstate="firing",alertname="OrchestratorClusterCritical"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{}', value: 6}
+
+  - name: a standby that stays behind raises a warning at both sites
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orchestrator",instance="a"}', values: 1x30}
+      - {series: 'orchestrator_source_lag_seconds{job="orchestrator",cluster="west"}', values: 0+60x30}
+      - {series: 'orchestrator_guest_lag_seconds{job="orchestrator",cluster="east",server="db4:3306"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: group by (cluster) (ALERTS{alertstate="firing",alertname="OrchestratorStandbyBehind"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{cluster="east"}', value: 1}
+          - {labels: '{cluster="west"}', value: 1}
+
   - name: lost protection pages once, across an election, until it ends
     interval: 1m
     input_series:

@@ -287,6 +287,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT CURRENT_USER()", "", [](const Call&) { return one_value("orchestrator@%"); }},
     {"SELECT ", " AS PERSISTED", read_only_origin},
     {"SELECT ", "FROM mysql.slave_master_info", table_denied},
+    {"SELECT * FROM performance_schema.replication_", "_configuration", no_rows},  // no channel has options
     {"SELECT ", "FROM performance_schema.replication_", table_denied},
     {"SELECT ", "FROM performance_schema.metadata_locks", table_denied},
     // There are no events, row locks, long reads, XA transactions, full disks, connection limits or TLS.

@@ -14,6 +14,10 @@ World::World(const WorldOptions& given) : options(given), servers(given.servers)
   for (Host host = 0; host < servers.size(); ++host) {
     if (host > 0 && !is_source(host))
       servers[host].channel.emplace().source_name = options.uses_full_names ? full_name_of(0) : name_of(0);
+    if (is_west(host) && is_west(host - 1))
+      servers[host].channel = Channel{.source = host - 1, .source_name = name_of(host - 1)};
+    const bool heads_west = is_west(host) && !is_west(host - 1);
+    if (heads_west) servers[host].channel->is_outside = true;
     boot(host);
     servers[host].process->started = -1h;
     if (host > 0) receive(host);
@@ -80,7 +84,7 @@ void World::finish_shutdown(Host host) {
 void World::boot(Host host) {
   auto& server = servers[host];
   server.process = Process{.started = now - 1s, .executed = server.logged};
-  const bool is_set_up = now == 0s && host > 0;
+  const bool is_set_up = now == 0s && host > 0 && !is_west(host);
   server.process->settings.semi_sync_replica =
       options.has_role_in_option_file || options.has_timeout || is_set_up ? 1 : 0;
   server.process->settings.read_only = is_source(host) ? 0 : 1;

@@ -29,6 +29,7 @@ struct WorldOptions {
   bool rewinds = false;                  // the leader may rewind old masters, and the binary logs can be streamed
   bool has_reader = false;               // of the stream replica's binary log
   bool is_standby = false;               // of the last server, which is no member
+  bool has_two_sites = false;            // the last two servers are a standby of the others
 };
 
 struct WorldEvents {
@@ -82,6 +83,8 @@ class World {
   void delete_relay_log(Host replica);
   [[nodiscard]] bool is_mariadb() const { return options.vendor == Vendor::mariadb; }
   [[nodiscard]] bool is_source(Host host) const { return options.is_standby && host + 1 == servers.size(); }
+
+  [[nodiscard]] bool is_west(Host host) const { return options.has_two_sites && host + 2 >= servers.size(); }
 
   WorldOptions options;
   WorldEvents events;

@@ -185,6 +185,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::overview:
     case Output::drained:
     case Output::undrained:
+    case Output::steps:
     case Output::nothing:
       return {};
     case Output::promoted_key:

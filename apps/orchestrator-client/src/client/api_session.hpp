@@ -24,6 +24,7 @@ class ApiSession {
   ApiSession(const ApiSession&) = delete;
   ApiSession& operator=(const ApiSession&) = delete;
 
+  Client& operator*() { return *client_; }
   Client* operator->() { return client_.get(); }
 
   template <class T>

@@ -17,6 +17,11 @@ constexpr std::array argument_table{
     Argument{"{/destination}", "destination", "[DESTINATION]", "db3:3306", &Options::destination},
     Argument{"{source}", "source", "SOURCE", "legacy:3306", &Options::source},
     Argument{"{&standby}", "standby", ""},
+    Argument{"{to}", "to", "STANDBY", "west", &Options::to},
+    Argument{"{to}", "source", ""},
+    Argument{"{to}", "to-api", ""},
+    Argument{"{to}", "to-token-file", ""},
+    Argument{"{to}", "to-ca-file", ""},
     Argument{"{pool}", "pool", "POOL", "readers", &Options::pool},
     Argument{"{/pool}", "pool", "[POOL]", "readers", &Options::pool},
     Argument{"{?cluster,pool}", "pool", "[POOL]", "readers", &Options::pool},
@@ -68,8 +73,9 @@ std::vector<Argument> arguments_of(const Command& command) {
   for (const Argument& argument : argument_table) {
     if (command.has(argument.placeholder)) taken.push_back(argument);
   }
-  const bool is_drain = command.output == Output::drained || command.output == Output::undrained;
-  if (command.effect == Effect::recovers && !is_drain) taken.push_back({"", "strict", ""});
+  const bool has_no_report =
+      command.output == Output::drained || command.output == Output::undrained || command.output == Output::steps;
+  if (command.effect == Effect::recovers && !has_no_report) taken.push_back({"", "strict", ""});
   if (command.effect == Effect::recovers && command.operation != nullptr) taken.push_back({"", "progress", ""});
   if (command.effect == Effect::reads) taken.push_back({"", "watch", ""});
   taken.push_back({"", "json", ""});

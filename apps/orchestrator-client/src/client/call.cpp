@@ -47,7 +47,7 @@ bool prints_whole_answer(Output output) {
                               Output::keys_replicating, Output::key_if_replicating,
                               Output::key_if_stopped,   Output::most_frequent_field,
                               Output::overview,         Output::drained,
-                              Output::undrained};
+                              Output::undrained,        Output::steps};
   return std::ranges::count(others, output) == 0;
 }
 
@@ -87,7 +87,8 @@ std::optional<Result<std::string>> call_control(const Command& command, const Op
   try {
     const auto lines =
         typed({api.emplace(options, time_limit(command, options), fallback_of(command)), command, options, warn});
-    return options.json && command.output == Output::backup ? lines_as_json(lines) : lines;
+    return options.json && (command.output == Output::backup || command.output == Output::steps) ? lines_as_json(lines)
+                                                                                                 : lines;
   } catch (const Stop& stop) {
     if (has_legacy_form && api && api->needs_legacy_route()) return std::nullopt;
     Failure failure = stop.failure;

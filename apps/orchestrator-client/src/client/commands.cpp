@@ -125,6 +125,7 @@ constexpr std::array table{
   Command{"ack-all-recoveries", recovery, Effect::changes, "ack-all-recoveries?comment={reason}", Output::details_line, "", "Acknowledge all recoveries, so that they no longer block the next automatic one"},
   Command{"ack-cluster-recoveries", recovery, Effect::changes, "ack-recovery/cluster/{cluster}?comment={reason}", Output::details_line, "", "Acknowledge the recoveries of a cluster"},
   Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "Declare the present errant transactions of a replica harmless, which ends the warning"},
+  Command{"switch-site", recovery, Effect::recovers, "switch-site/{cluster}/{to}{?recovery}", Output::steps, "", "Move the writes from a cluster to its standby, without losing a transaction"},
   Command{"protect", recovery, Effect::changes, "protect/{cluster}?owner={owner}{&protection}", Output::message, "", "Recover a cluster automatically, whatever the configuration says"},
   Command{"unprotect", recovery, Effect::changes, "unprotect/{cluster}", Output::message, "", "End protect and override Protect; only RecoverMasterClusterFilters still applies"},
   Command{"pause", recovery, Effect::changes, "pause/{cluster}?owner={owner}&reason={reason}{&duration}", Output::message, "", "Suspend the automatic recoveries and repairs of a cluster (default: 1h)"},

@@ -71,6 +71,7 @@ enum class Output {
   overview,             // the group and the clusters on one screen; the exit status is that of a monitoring plugin
   drained,              // the servers that can be stopped, or the plan of a dry run
   undrained,            // the servers that are in service again, or the plan of a dry run
+  steps,                // what several calls have done, one a line; there is no route
 };
 
 enum class Effect {

@@ -60,6 +60,8 @@ std::string_view output_text(const Command& command) {
     case Output::drained:
     case Output::undrained:
       return "a line for each server; with --dry-run, the steps";
+    case Output::steps:
+      return "a line for each step, and the verdict";
     case Output::help:
       return "options and commands";
     case Output::api_url:

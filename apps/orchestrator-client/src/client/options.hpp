@@ -49,6 +49,10 @@ struct Options {
   std::string method = {};
   std::string source = {};
   bool standby = false;
+  std::string to = {};  // the standby of switch-site
+  std::string standby_api = {};
+  std::string standby_token_file = {};
+  std::string standby_ca_file = {};
   std::string write_alone_after = {};
   std::string clusters = {};
   std::string uid = {};  // of a recovery

@@ -118,6 +118,7 @@ constexpr std::array plain_placeholders{
     Plain{"{pool}", &Options::pool, "pool must be provided (-l POOL)"},
     Plain{"{hostname}", &Options::hostname, "hostname must be provided (-H HOST)"},
     Plain{"{source}", &Options::source, "source must be provided (HOST[:PORT])"},
+    Plain{"{to}", &Options::to, "standby must be provided (--to CLUSTER)"},
     Plain{"{key}", &Options::key, "key must be provided (--key KEY)"},
     Plain{"{store}", &Options::store, "store must be provided (--store STORE)"},
     Plain{"{seconds}", &Options::seconds, "seconds must be provided (-S SECONDS)"},

@@ -12,6 +12,7 @@
 #include "client/overview.hpp"
 #include "client/readiness.hpp"
 #include "client/recoveries.hpp"
+#include "client/sites.hpp"
 #include "client/stores.hpp"
 #include "client/what_if.hpp"
 #include "orchestrator/text.hpp"
@@ -116,6 +117,7 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"set-source", run_operation},
   {"set-standby-source", run_operation},
   {"status", show_status},
+  {"switch-site", change_site},
   {"switchover", run_operation},
   {"undrain", undrain_servers},
   {"unprotect", [](In in) { return in.api.message_of(in.api->unprotect(in.cluster())); }},

@@ -238,6 +238,7 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
     const auto successor =
         report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
     std::string overrides = order.request.force ? " (forced)" : "";
+    overrides += order.request.accept_data_loss ? " (data loss accepted)" : "";
     for (const auto& name : order.request.allow) {
       overrides += " (allowed: " + name + ")";
     }

@@ -37,6 +37,15 @@ struct ChannelOptions {
   std::optional<std::uint32_t> zstd_compression_level{};
   std::string privilege_checks_user{};  // "user@host"
   bool requires_row_format = false;
+  std::string primary_key_check{};  // REQUIRE_TABLE_PRIMARY_KEY_CHECK
+  std::string tls_ciphersuites{};
+  bool is_complete = true;  // false if the account could not read all of the above
+  // read_channel_options() leaves out the rest, which a ReplicationChannel has.
+  std::string filters{};
+  std::chrono::seconds delay{0};
+  std::vector<std::uint32_t> ignored_server_ids{};
+  std::vector<std::uint32_t> do_domain_ids{};
+  std::vector<std::uint32_t> ignored_domain_ids{};
 
   friend bool operator==(const ChannelOptions&, const ChannelOptions&) = default;
 };
@@ -234,7 +243,7 @@ struct ReplayEvents {
 
 // A change of one of ServerState::outside_channels. It has no inverse.
 struct ChangeOutsideChannel {
-  std::variant<SourceChange, StartThreads, StopThreads, ForgetSource> change;
+  std::variant<SourceChange, StartThreads, StopThreads, ForgetSource, SkipTransaction> change;
 };
 
 // Ends the sessions that read the binary log from these hosts; see Instance::dump_hosts.

@@ -179,7 +179,8 @@ struct Report {
   std::optional<InstanceKey> instance{};  // Request::instance under the name that the leader uses
   std::optional<InstanceKey> source{};    // of that server, at the end
 
-  // Of a rebuild; orchestrator::Control does not fill in the last.
+  // Of a rebuild; orchestrator::Control does not fill in the last. A promotion sets loses_data if it has no proof, and
+  // gives the reason for its verdict in `lines`.
   RebuildMethod method = RebuildMethod::any;  // once it is chosen
   bool loses_data = false;                    // it needs Request::accept_data_loss
   TransactionSet destroyed{};                 // see DestroyedGtids::gtids

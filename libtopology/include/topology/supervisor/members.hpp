@@ -56,6 +56,22 @@ struct MemberStatus {
   }
 };
 
+// The top server of a standby, or of another tree that replicates from the cluster without belonging to it.
+struct GuestStatus {
+  InstanceKey key{};
+  InstanceKey source{};  // as its channel names it
+  bool is_standby = false;
+  bool is_replicating = false;
+  std::optional<std::chrono::seconds> lag{};  // if it does not replicate, the time since it last did
+};
+
+// What set-source has declared.
+struct SourceStatus {
+  InstanceKey server{};
+  bool is_standby = false;
+  std::optional<std::chrono::seconds> lag{};  // see GuestStatus
+};
+
 // In the order of the enumerators.
 inline constexpr auto member_role_names = enum_names<MemberStatus::Role>;
 inline constexpr auto member_state_names = enum_names<MemberStatus::State>;

@@ -150,6 +150,7 @@ struct ReadinessPoint {
     unconfirmed,          // the state was restored, and the cluster's master is not evident
     reopened,             // RecoverNonWriteableMaster has recently undone a change of read_only
     undeclared,           // the cluster is recovered automatically, and has no durability
+    other_site,           // a standby or a former primary takes writes, or cannot be read after an outage
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -202,6 +203,8 @@ struct ClusterReadiness {
   std::vector<std::string> origins{};   // see SupervisorPolicy
   std::vector<PlannedAction> plan{};    // the most urgent first
   Durability durability = Durability::undeclared;
+  std::optional<SourceStatus> source{};
+  std::vector<GuestStatus> guests{};
 
   // If the master failed now, it would be replaced and its successor published, without any command.
   [[nodiscard]] bool is_ready() const noexcept;

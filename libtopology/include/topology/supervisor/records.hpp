@@ -159,7 +159,8 @@ struct Annotations {
   };
   std::map<std::string, Protection> protections{};
   std::map<std::string, Pause> pauses{};
-  std::map<std::string, std::string> unprotected_by{};  // only watched, unless it is also in `protections`
+  std::map<std::string, std::string> unprotected_by{};               // only watched, unless it is also in `protections`
+  std::map<InstanceKey, std::map<std::string, std::string>> tags{};  // values by name
 };
 using AnnotationsPtr = std::shared_ptr<const Annotations>;
 

@@ -4,6 +4,7 @@
 #include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
 #include "operations/accounts.hpp"
+#include "operations/outside_channel.hpp"
 
 namespace topology::operations {
 namespace {
@@ -108,6 +109,35 @@ Done attach_rebuilt(Operation& operation, Server& server, Server& master, Attach
   }
   if (done) {
     co_await release_source(operation, server, master);
+  }
+  co_return done;
+}
+
+Done attach_to_source(Operation& operation, Server& master, Server& donor, OutsideSource source) {
+  auto done = co_await operation.fence(master);
+  if (done) {
+    done = co_await master.read();
+  }
+  Changes changes(master.state.semi_sync.master_enabled ? 1 : 0, mysql::SemiSyncSource());
+  for (const auto& channel : master.state.channels) {
+    changes.emplace_back(mysql::StopThreads{channel.name});
+    changes.emplace_back(mysql::ForgetSource{channel.name});
+  }
+  if (done && !changes.empty()) {
+    done = co_await operation.commit(master, std::move(changes));
+  }
+  if (done && !master.state.outside_channels.empty()) {
+    done = co_await remove_copied_channels(operation, master, donor);
+  }
+  if (done) {
+    done = co_await compare_masters(operation, master, donor);
+  }
+  source.defect.clear();
+  if (done) {
+    done = co_await store_declaration(operation, master, source);
+  }
+  if (done) {
+    done = co_await connect_to_source(operation, master, std::move(source));
   }
   co_return done;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "operations/rejoin/attachment.hpp"
+#include "topology/outside_source.hpp"
 
 namespace topology::operations {
 
@@ -12,5 +13,8 @@ namespace topology::operations {
 // Gives a server whose data has not changed the channel that it had in `before`, with the account of `planned`.
 [[nodiscard]] Done restore_channel(Operation& operation, Server& server, const ServerState& before,
                                    const mysql::SourceChange& planned);
+
+// For the master of a standby, whose copy may have the channels of its donor.
+[[nodiscard]] Done attach_to_source(Operation& operation, Server& master, Server& donor, OutsideSource source);
 
 }  // namespace topology::operations

@@ -9,6 +9,7 @@
 #include "control/rewind_statements.hpp"
 #include "core/pause.hpp"
 #include "engine/server_queries.hpp"
+#include "engine/write_terms.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
@@ -124,10 +125,19 @@ bool has_foreign_gtids(const ServerState& server) {
 
 }  // namespace
 
+bool is_standby_master(const Operation& operation, const Server& server) {
+  return is_standby(operation, server) && is_writer(operation, server);
+}
+
 Done check_empty(Operation& operation, Server& server) {
   if (!server.state.channels.empty() || !operation.replicas_of(server.key()).empty()) {
     co_return refusal("it has {}", server.state.channels.empty() ? "replicas" : "a source");
   }
+  const auto done = co_await check_has_no_data(server);
+  co_return done;
+}
+
+Done check_has_no_data(Server& server) {
   auto question = mysql::user_data_query();
   const auto data = co_await select_rows(server, question);
   question = mysql::grants_query();

@@ -5,8 +5,13 @@
 
 namespace topology::operations {
 
+// It is rebuilt from the source of its cluster, and gets a new channel.
+[[nodiscard]] bool is_standby_master(const Operation& operation, const Server& server);
+
 // Refuses a server that a copy could take anything from, apart from its accounts. The reason calls it "it".
 [[nodiscard]] Done check_empty(Operation& operation, Server& server);
+// The same, but it may have a source and replicas.
+[[nodiscard]] Done check_has_no_data(Server& server);
 // Refuses a donor on which the copy would stall.
 [[nodiscard]] Done check_commits_complete(Server& donor);
 // The plugin, privileges and settings on both servers, and the donor's tables.

@@ -44,6 +44,9 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
   auto copy = server.state;  // as it will be
   copy.executed = master.state.executed;
   copy.binlog_state = master.state.binlog_state;
+  if (is_standby_master(operation, server)) {
+    copy.outside_channels.clear();
+  }
   if (auto obstacle = recovery::find_obstacle(copy, master.state)) {
     co_return std::move(*obstacle);
   }
@@ -62,7 +65,10 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
     extra.ranges.push_back(unapplied.to_string() + " in its relay log");
   }
   if (server.state.executed.empty() && server.state.binlog_state.empty()) {
-    extra.ranges.emplace_back("whatever it holds, since it has no GTIDs to compare");
+    const auto is_empty = co_await check_has_no_data(server);
+    if (!is_empty) {
+      extra.ranges.emplace_back("whatever it holds, since it has no GTIDs to compare");
+    }
   }
   operation.report.destroyed = recovery::own_extra_gtids(server.state, master.state);
   operation.report.lines = extra.ranges;

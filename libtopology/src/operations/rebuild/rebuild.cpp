@@ -3,6 +3,7 @@
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
+#include "operations/outside_channel.hpp"
 #include "operations/rebuild/channel.hpp"
 #include "operations/rebuild/copy.hpp"
 #include "operations/rebuild/copy_checks.hpp"
@@ -21,7 +22,7 @@ Done check_roles(Operation& operation, Server& server, Server& master) {
   if (server.state.channels.size() > 1) {
     co_return refusal("{} has several sources, and a copy of one would lack the data of the others", server.key());
   }
-  auto replicas = operation.replicas_of(server.key());
+  auto replicas = is_standby_master(operation, server) ? std::vector<Server*>() : operation.replicas_of(server.key());
   co_await operation.read_all(replicas);
   for (const auto* replica : replicas) {
     if (replica->is_read() && channel_from(operation, *replica, server) != nullptr) {
@@ -56,7 +57,8 @@ class Rebuild {
         master_(operation.server(*operation.request.destination)),
         donor_(operation.server(operation.request.donor.value_or(master_.key()))),
         before_(server.state),
-        progress_(trusted_part(operation.options.rewind)) {}
+        progress_(trusted_part(operation.options.rewind)),
+        source_(is_standby_master(operation, server) ? outside_source_of(operation, server) : std::nullopt) {}
 
   Done run(RebuildMethod method) {
     operation_.report.successor = master_.key();
@@ -97,7 +99,7 @@ class Rebuild {
     if (done) {
       done = co_await check_roles(operation_, server_, master_);
     }
-    if (done) {
+    if (done && !source_) {
       SourceUse use{.by_gtid = false, .is_compared = true};
       done = co_await check_source(operation_, server_, master_, std::move(use));
       done = done ? done : explained(done.error(), "{} could not replicate from {}", server_.key(), master_.key());
@@ -160,7 +162,7 @@ class Rebuild {
     if (!done) {
       co_return rewind_failure(done.error());
     }
-    done = co_await attach_rebuilt(operation_, server_, master_, *attachment_);
+    done = co_await attach_again();
     co_return done;
   }
 
@@ -169,7 +171,7 @@ class Rebuild {
     const mysql::Change reset = std::move(gtids);
     auto done = co_await operation_.attempt(server_, reset);
     server_.approved_source = &master_;
-    if (done) {
+    if (done && !source_) {
       done = co_await attach(operation_, server_, *attachment_);
     }
     co_return done;
@@ -266,24 +268,65 @@ class Rebuild {
       is_copied_ = done.has_value();
     }
     if (done) {
-      done = co_await attach_rebuilt(operation_, server_, master_, *attachment_);
+      done = co_await attach_again();
     }
     co_return done;
   }
 
   // ---- Both methods ------------------------------------------------------------------------------------------------
 
+  Done attach_again() {
+    auto attaching = source_ ? attach_to_source(operation_, server_, master_, *source_)
+                             : attach_rebuilt(operation_, server_, master_, *attachment_);
+    const auto done = co_await std::move(attaching);
+    if (done && source_ && !operation_.replicas_of(server_.key()).empty()) {
+      operation_.report.warnings.push_back(
+          format("the replicas of {} are stopped; rebuild each of them", server_.key()));
+    }
+    co_return done;
+  }
+
+  // The replicas keep their data and GTIDs until they are rebuilt, and the record keeps the channel away meanwhile.
+  Done isolate_standby() {
+    auto& account = attachment_.emplace().change.credentials;
+    account = operation_.options.replication_account ? operation_.options.replication_account
+                                                     : account_for(source_->server, operation_.options);
+    if (!account || !account_for(source_->server, operation_.options)) {
+      co_return refusal("no replication account is configured for {}", source_->server);
+    }
+    source_->defect = source_->defect.empty() ? "has not been rebuilt to the end" : source_->defect;
+    auto done = co_await store_declaration(operation_, server_, source_);
+    const auto channels = server_.state.outside_channels;
+    for (std::size_t at = 0; done && at < channels.size(); ++at) {
+      mysql::Change removal = mysql::ChangeOutsideChannel{mysql::ForgetSource{channels[at].name}};
+      done = co_await operation_.attempt(server_, std::move(removal));
+    }
+    const auto replicas = operation_.replicas_of(server_.key());
+    co_await operation_.read_all(replicas);
+    for (auto* const replica : replicas) {
+      if (const auto* const channel = replica->is_read() ? channel_from(operation_, *replica, server_) : nullptr;
+          done && channel != nullptr) {
+        Changes stop{mysql::StopThreads{channel->name}};
+        done = co_await operation_.commit(*replica, std::move(stop));
+        operation_.terms().end_interruption(replica->key());
+      }
+    }
+    co_return done;
+  }
+
   // Nothing may be written or received between the list of losses and their destruction.
   Done isolate() {
     auto done = Result<void>();
-    if (!attachment_) {
+    if (!attachment_ && source_) {
+      done = co_await isolate_standby();
+    } else if (!attachment_) {
       auto planned = co_await plan_channel(operation_, server_, master_);
       if (!planned) {
         co_return planned.error();
       }
       attachment_ = std::move(*planned);
     }
-    if (server_.state.version.is_mariadb()) {  // read_only does not stop the events of a privileged definer
+    if (done && server_.state.version.is_mariadb()) {  // read_only does not stop the events of a privileged definer
       done = co_await stop_events(operation_, server_);
     }
     if (done && !server_.state.channels.empty()) {
@@ -313,7 +356,7 @@ class Rebuild {
       Changes forget{mysql::ForgetSource{channel.name}};
       done = co_await operation_.commit(server_, std::move(forget));
     }
-    is_detached_ = done.has_value();
+    is_detached_ = done.has_value() && !source_;
     co_return done;
   }
 
@@ -332,6 +375,7 @@ class Rebuild {
   Server& donor_;
   ServerState before_;                      // of the server, with the position at which its applier was stopped
   std::optional<RewindProgress> progress_;  // of a rewind that has begun, in this rebuild or an earlier one
+  std::optional<OutsideSource> source_;     // if the server is the master of a standby
   std::optional<Attachment> attachment_;
   bool is_empty_ = false;
   bool needs_copy_ = false;

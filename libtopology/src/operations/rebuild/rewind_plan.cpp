@@ -8,6 +8,7 @@
 #include "engine/write_terms.hpp"
 #include "mysql/log_reader.hpp"
 #include "operations/checks.hpp"
+#include "operations/rebuild/copy_checks.hpp"
 #include "operations/rebuild/rewind_tables.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
@@ -234,7 +235,10 @@ boost::asio::awaitable<Result<RewindPlan>> plan_next_step(Operation& operation, 
 }
 
 Done check_can_follow(const Operation& operation, const Server& server, Server& master, const RewindProgress& rewind) {
-  const auto rewound = as_rewound(server.state, rewind);
+  auto rewound = as_rewound(server.state, rewind);
+  if (is_standby_master(operation, server)) {
+    rewound.outside_channels.clear();
+  }
   if (auto obstacle = recovery::find_obstacle(rewound, master.state)) {
     co_return std::move(*obstacle);
   }

@@ -85,6 +85,9 @@ Controller::Task Controller::run_round() {
   auto absent = find_absent(view);
   attempts_.begin_round(Clock::now());
   for (const auto& cluster : view.topology->clusters()) {
+    if (cluster.is_guest) {
+      continue;
+    }
     auto own = absent.extract(cluster.id);
     const auto state = state_of(cluster, view, own ? std::move(own.mapped()) : AbsentMembers());
     begin_due_comparisons(state);
@@ -233,7 +236,6 @@ asio::awaitable<OperationResult> Controller::run(operations::Request request) {
 std::vector<ReadinessPoint> Controller::points(const Cluster& cluster, const FleetView& view) const {
   std::vector<ReadinessPoint> points;
   const auto state = state_of(cluster, view);
-  const auto& topology = *state.view.topology;
   for (auto& repair : plan(state)) {
     if (!repair.is_readiness_point() || (repair.activity == Activity::repair && is_on_server(hold_on(repair, state)))) {
       continue;

@@ -1,7 +1,9 @@
 // Changes the records in memory. The controller stores them before it acts on them.
 #include "supervisor/controller/record_updates.hpp"
 
+#include "core/outside_channels.hpp"
 #include "policy/absent_members.hpp"
+#include "policy/guests.hpp"
 #include "policy/holder_relay_logs.hpp"
 #include "policy/interrupted_replicas.hpp"
 #include "policy/lost_downtime.hpp"
@@ -12,6 +14,7 @@
 #include "policy/recovery_order.hpp"
 #include "policy/restored_cluster.hpp"
 #include "policy/stream_replica.hpp"
+#include "supervisor/controller/channel_options.hpp"
 #include "supervisor/fence/fence_list.hpp"
 
 namespace topology::supervisor {
@@ -66,16 +69,21 @@ bool has_read_only_writer(const ClusterRecord& record, const FleetView& view) {
 }  // namespace
 
 RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetView& view) {
+  if (cluster.is_guest) {
+    co_return;
+  }
   follow_notes(keeper_.notes(), cluster, view);
   if (unconfirmed_record(cluster.id, view) != nullptr) {
     co_return;
   }
   update_boundary(cluster, view);
+  update_guests(cluster, view);
   const auto* const master = serving_master(*view.topology, cluster);
   if (master == nullptr || context_.activities.role_of(master->key()) == MasterRole::promoted ||
       view.record_of(cluster.id).is_standby()) {
     co_return;
   }
+  context_.activities.seen_writable.insert(cluster.id);
   probe_last_replicas(*master, view, context_.discovery);
   if (const auto role = context_.fence_list->role_of(master->key()); role >= MasterRole::old) {
     // A forced failover may take long to reach its fence, and the master may fail first.
@@ -89,6 +97,23 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
   if (const auto& record = view.record_of(cluster.id); record.needs_proof() && record.last_writer() == master->key()) {
     reviews_->consider(cluster.id, *view.topology, *master);
   }
+}
+
+void RecordUpdates::update_guests(const Cluster& cluster, const FleetView& view) {
+  constexpr std::chrono::seconds search_interval{10};
+  const auto found = records_.find(cluster.id);
+  if (found == records_.end() || !found->second.names_writer()) {
+    return;
+  }
+  auto& record = found->second;
+  for (auto& guest : record.guests) {
+    guest.server = context_.discovery.resolved(guest.server);
+    if (guest.sought_until > view.now && view.now >= next_search_[cluster.id]) {
+      next_search_[cluster.id] = view.now + search_interval;
+      context_.discovery.discover_later(guest.server);
+    }
+  }
+  follow_guests(record, cluster, view);
 }
 
 // A standby has no writable master, so update_master() does not see it.
@@ -105,6 +130,14 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
       context_.fence_list->role_of(master->key()) != MasterRole::none) {
     return;
   }
+  // Another group has made it a standby, so it may now be a guest.
+  if (!record.source && master->instance()->read_only && has_running_named_channel(*master->instance()) &&
+      !context_.policy.analysis.recovers_master(cluster)) {
+    std::erase_if(keeper_.notes(), [&](const auto& each) { return each.second.cluster == cluster.id; });
+    records_.erase(found);
+    context_.discovery.set_roles(cluster.id, std::nullopt);
+    return;
+  }
   if (record.is_standby() && (master->key() == record.last_writer() || !master->replicas.empty())) {
     record.master = master->key();
     record.successor.reset();
@@ -115,6 +148,10 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
   }
   if (record.last_writer() == master->key()) {
     follow_outside_sources(record, *master, view, context_.policy);
+  }
+  if (record.source && record.last_writer() == master->key() && view.now >= next_reading_[cluster.id]) {
+    next_reading_[cluster.id] = view.now + context_.policy.analysis.view.poll_interval;
+    context_.tasks.spawn("reading a channel's options", follow_channel_options(context_, cluster.id, master->key()));
   }
 }
 
@@ -169,7 +206,8 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
                                         .log_starts = record.log_starts,
                                         .stream = record.stream,
                                         .second_writers = record.second_writers,
-                                        .starts = record.starts}
+                                        .starts = record.starts,
+                                        .guests = record.guests}
                         : inherited(std::move(record), master.key());
     record.events = std::move(moved);
   }
@@ -292,7 +330,7 @@ void RecordUpdates::record_members(const InstanceKey& server) {
   }
   const auto& cluster = topology->cluster_of(topology->node(*index));
   const auto* const master = serving_master(*topology, cluster);
-  if (master != nullptr && !context_.activities.must_wait(Work::record_update, cluster.id) &&
+  if (master != nullptr && !cluster.is_guest && !context_.activities.must_wait(Work::record_update, cluster.id) &&
       context_.fence_list->role_of(master->key()) < MasterRole::old) {
     follow_members(records_[cluster.id].members, cluster, *topology);
     keeper_.announce(cluster.id);

@@ -33,6 +33,7 @@ class RecordUpdates {
  private:
   Task update_master(const Cluster& cluster, const Node& master, const FleetView& view);
   void confirm(const ClusterId& cluster, const Node& writer, const FleetView& view);
+  void update_guests(const Cluster& cluster, const FleetView& view);
   void update_boundary(const Cluster& cluster, const FleetView& view);
   void fence_abandoned_masters(const Cluster& cluster, const Node& master, const FleetView& view);
   void distrust_first_probes(const ClusterRecord& record, const Topology& earlier, const FleetView& view);
@@ -42,6 +43,8 @@ class RecordUpdates {
   Context& context_;
   RecordKeeper& keeper_ = *context_.keeper;
   ClusterRecords& records_ = keeper_.records();
+  std::map<ClusterId, SystemTime> next_search_;   // for a former primary
+  std::map<ClusterId, SystemTime> next_reading_;  // of the options of an outside channel
   std::shared_ptr<const Topology> checked_topology_ = std::make_shared<const Topology>();
   std::chrono::steady_clock::time_point next_purge_ = std::chrono::steady_clock::now() + std::chrono::hours(1);
 };

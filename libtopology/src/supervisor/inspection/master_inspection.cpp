@@ -88,7 +88,7 @@ void MasterInspection::watch(const Topology& topology) {
     const auto* const node = index ? &topology.node(*index) : nullptr;
     const auto& record = view.record_of(cluster.id);
     const bool is_durable = record.rules().manages_semi_sync;
-    if (node == nullptr || (node->replicas.empty() && !is_durable && record.members.size() < 2) ||
+    if (node == nullptr || cluster.is_guest || (node->replicas.empty() && !is_durable && record.members.size() < 2) ||
         node->matches(context_.policy.analysis.ignore)) {
       continue;
     }

@@ -178,7 +178,11 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
                                                                 std::optional<RewindProgress> rewind) {
   const auto& server = request.instance;
   const DestroyedGtids destroyed{server, std::move(gtids)};
-  const auto noted = co_await record_possible_holders(context_, destroyed, *request.destination);
+  // The master of a standby is rebuilt from another cluster.
+  const auto term = context_.keeper->find(server);
+  const auto master_key =
+      context_.keeper->outside_source(server) && term->writer == server ? server : *request.destination;
+  const auto noted = co_await record_possible_holders(context_, destroyed, master_key);
   if (!noted) {
     co_return noted;
   }
@@ -194,7 +198,7 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
       co_return recorded.error();
     }
   }
-  if (const auto* const home = context_.keeper->record_of(*request.destination)) {
+  if (const auto* const home = context_.keeper->record_of(master_key)) {
     auto& starts = context_.keeper->records()[home->first].log_starts;
     std::erase_if(starts, [&](const LogStart& each) { return each.server == server; });
     starts.push_back({server, std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now())});

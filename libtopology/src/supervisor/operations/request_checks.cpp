@@ -102,6 +102,13 @@ asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const Fleet
   options.is_incomplete = view.note_on(request.instance).copies > 0;
   options.rewind = view.note_on(request.instance).rewind;
   options.unacknowledged = {};
+  const auto* const node = view.find(request.instance);
+  if (const auto& record = view.record_of(node == nullptr ? "" : view.topology->cluster_of(*node).id);
+      record.is_standby() && record.last_writer() == request.instance) {
+    options.is_new_server = false;
+    request.destination = request.destination.value_or(options.resolve(record.source->server));
+    co_return Result<void>();
+  }
   auto done = choose_donor(request, *view.topology, deposed, options);
   done = done ? check_rebuild_source(request, options) : done;
   if (!done || deposed == nullptr || deposed->is_settled || !deposed->was_master || options.save_directory.empty() ||
@@ -130,7 +137,20 @@ TransactionSet received_by_successor(std::span<const recovery::JournalEntry> jou
   return parsed ? *parsed : TransactionSet();
 }
 
-// A recovery that another node has finished lacks the coordinates, but its journal has the transactions.
+// set-source makes a guest a cluster of this group. A rebuild only reads its destination.
+Result<void> check_no_guest(const operations::Request& request, const operations::OperationRow& row,
+                            const FleetView& view) {
+  const bool changes_destination = request.destination && row.kind != operations::Kind::rebuild;
+  for (const auto& server : {request.instance, changes_destination ? *request.destination : request.instance}) {
+    const auto* const node = view.find(server);
+    if (node != nullptr && view.topology->cluster_of(*node).is_guest && row.changes_servers() &&
+        row.kind != operations::Kind::set_source) {
+      return refusal("{} is a guest, which this group does not change; ask its own group, or tag it not-guest", server);
+    }
+  }
+  return {};
+}
+
 // The source that is about to be declared is outside from the first reading on.
 auto with_outside_source(const operations::Options& options, const InstanceKey& source) {
   return [plain = options.connect_options, resolve = options.resolve, source](const InstanceKey& key) {
@@ -142,6 +162,7 @@ auto with_outside_source(const operations::Options& options, const InstanceKey& 
   };
 }
 
+// A recovery that another node has finished lacks the coordinates, but its journal has the transactions.
 asio::awaitable<void> recall_promotion(OperationStore& store, InstanceKey server, operations::Options& options) {
   const auto question = [server](StoreView& view) { return view.recoveries({.successor = server}); };
   const auto promotions = co_await store.ask(question);
@@ -165,6 +186,9 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation));
   }
   const auto view = context_.view();
+  if (const auto allowed = check_no_guest(request, *row, view); !allowed) {
+    co_return allowed;
+  }
   const auto own = settings_at(request.instance, *view.topology, context_.policy);
   options.choice = choice_with(own, context_.policy);
   options.catch_up_timeout = own.catch_up_timeout ? *own.catch_up_timeout : options.catch_up_timeout;

@@ -59,6 +59,7 @@ class Activities {
   // What the running work has made of the server: `none`, `promoted` or `being_replaced`. See FenceList::role_of().
   [[nodiscard]] MasterRole role_of(const InstanceKey& server) const;
 
+  std::set<ClusterId> seen_writable;  // by this leader
   bool is_history_loaded = false;
   // The masters that were made writable automatically, although they had not restarted.
   std::map<InstanceKey, std::chrono::steady_clock::time_point> reopened_at;

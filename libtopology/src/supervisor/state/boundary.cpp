@@ -1,4 +1,6 @@
 // Tells from the records which channels cross the boundary of a cluster, and stores the declarations of sources.
+#include "core/outside_channels.hpp"
+#include "policy/guests.hpp"
 #include "policy/members.hpp"
 #include "policy/outside_sources.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -8,8 +10,14 @@ namespace topology::supervisor {
 // A new channel is outside if a protected cluster's master gets it while it takes writes, from a server that is no
 // member. An operator who moves a master below another server makes it read-only first.
 std::optional<bool> RecordKeeper::is_outside(const Instance& server, const InstanceKey& source) const {
+  if (has_only_named_channel(server)) {
+    return true;
+  }
   if (!is_loaded_) {
     return std::nullopt;
+  }
+  if (is_guest(server)) {
+    return true;
   }
   const auto is_source = [&](const InstanceKey& name) { return context_.discovery.resolved(name) == source; };
   if (const auto found = declaring_.find(server.key); found != declaring_.end() && is_source(found->second)) {
@@ -40,9 +48,32 @@ std::optional<bool> RecordKeeper::is_outside(const Instance& server, const Insta
   return false;
 }
 
+// A server that the write term counts on stays a member.
+bool RecordKeeper::is_guest(const Instance& server) const {
+  using Path = Discovery::SourcePath;
+  const auto annotations = context_.store.annotations();
+  const auto is_in_term = [&](const auto* each) {
+    return each->second.last_writer() == server.key || each->second.term().find(server.key) != nullptr;
+  };
+  const auto path = context_.discovery.source_path(server.key);
+  const auto choice = guest_tag(*annotations, server.key);
+  if (server.channels.size() != 1 || !choice.value_or(path != Path::direct) ||
+      std::ranges::any_of(records_listing(server.key), is_in_term)) {
+    return false;
+  }
+  // The published address of a guest may lead nowhere for a while.
+  const auto before = last_probe(server.key);
+  const auto lists_it = [&](const auto& each) { return each.second.has_guest(server.key); };
+  return choice || (context_.policy.chooses_stream_replica && path == Path::indirect) ||
+         (before && !before->outside_channels.empty() && std::ranges::any_of(records_, lists_it));
+}
+
 // An undeclared channel of any other member is an ordinary channel, which the safety rules see.
 std::vector<InstanceKey> RecordKeeper::outside_sources_of(const InstanceKey& server) const {
   std::vector<InstanceKey> sources;
+  if (const auto seen = last_probe(server); seen && !seen->is_replica()) {
+    std::ranges::transform(seen->outside_channels, std::back_inserter(sources), &ReplicationChannel::source);
+  }
   for (const auto* const each : records_listing(server)) {
     const auto& record = each->second;
     if (record.source) {

@@ -35,8 +35,8 @@ asio::awaitable<bool> RecordKeeper::load() {
     }
   }
   records_ = stored_;
-  announce_all();
   is_loaded_ = true;
+  announce_all();
   co_return true;
 }
 
@@ -164,13 +164,21 @@ void RecordKeeper::announce(const ClusterId& cluster) {
     const auto& old = note_on(notes_, member).deposed;
     return old && old->is_replaced && old->was_master && member != record.last_writer();
   });
-  const bool is_trusted = record.names_writer() && !record.is_unconfirmed();
-  context_.discovery.set_roles(cluster, is_trusted ? std::optional(std::move(roles)) : std::nullopt);
+  if (record.is_unconfirmed()) {
+    roles = {};
+  }
+  for (const auto& guest : record.guests) {
+    roles.guests.push_back(context_.discovery.resolved(guest.server));
+  }
+  context_.discovery.set_roles(cluster, record.names_writer() ? std::optional(std::move(roles)) : std::nullopt);
 }
 
 void RecordKeeper::announce_all() {
   for (const auto& each : records_) {
     announce(each.first);
+  }
+  if (is_loaded_) {
+    context_.discovery.confirm_roles();
   }
 }
 
@@ -188,7 +196,8 @@ std::vector<const ClusterRecords::value_type*> RecordKeeper::records_listing(con
 const ClusterRecords::value_type* RecordKeeper::record_of(const InstanceKey& server) const {
   const auto topology = context_.discovery.topology();
   const auto index = topology->find(server);
-  for (auto id = index ? topology->cluster_of(topology->node(*index)).id : ""; !id.empty(); id = origin_of(id)) {
+  const auto* const cluster = index ? &topology->cluster_of(topology->node(*index)) : nullptr;
+  for (auto id = cluster == nullptr || cluster->is_guest ? "" : cluster->id; !id.empty(); id = origin_of(id)) {
     if (const auto found = records_.find(id); found != records_.end() && found->second.names_writer()) {
       return &*found;
     }

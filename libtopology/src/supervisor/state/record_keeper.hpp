@@ -70,6 +70,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::vector<const ClusterRecords::value_type*> records_listing(const InstanceKey& server) const;
   // Starts the record of a cluster that has never been seen with a master. Null if the server is unknown.
   [[nodiscard]] const ClusterRecords::value_type* begin_record(const InstanceKey& master);
+  [[nodiscard]] bool is_guest(const Instance& server) const;
   void record_move(const ServerState& replica) const;
   void add_own_replicas(recovery::term::Open& open) const;
   void file_notes();
