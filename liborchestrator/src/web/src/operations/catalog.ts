@@ -1,7 +1,7 @@
 // The operations that the pages offer. Source of the names, apart from the drains: topology/operations/table.hpp.
 import type { Instance } from '../api_types.ts';
 import { nameOf, words } from '../text.ts';
-import { isReplica } from '../topology/instance_state.ts';
+import { hasSource, isReplica } from '../topology/instance_state.ts';
 
 export interface Entry {
   label: string;
@@ -14,7 +14,7 @@ export interface Entry {
 const required = (label: string) => ({ label, isRequired: true });
 const optional = (label: string) => ({ label, isRequired: false });
 const isErrant = (instance: Instance): boolean => instance.GtidErrant !== '';
-const threads = { group: 'Start or stop replication', only: isReplica };
+const threads = { group: 'Start or stop replication', only: hasSource };
 const settings = { group: 'Change how it replicates', only: isReplica };
 const source = { group: 'Disconnect it from its source', only: isReplica };
 const place = { group: 'Rearrange the topology', only: isReplica };
@@ -40,7 +40,7 @@ export const catalog = {
   'set-writeable': { ...writes, label: 'Make writable' },
   rebuild: { ...repair, label: 'Rebuild', effect: 'irreversible' },
   repair: { ...repair, label: 'Repair' },
-  'skip-query': { ...repair, only: isReplica, label: 'Skip the failed transaction', effect: 'irreversible' },
+  'skip-query': { ...repair, only: hasSource, label: 'Skip the failed transaction', effect: 'irreversible' },
   repoint: { ...repair, only: isReplica, label: 'Set the same source again' },
   rematch: { ...repair, only: isReplica, label: 'Find the position by Pseudo-GTID' },
   'gtid-errant-inject-empty': { ...repair, label: 'Fix errant GTIDs with empty transactions', only: isErrant, effect: 'irreversible' },
@@ -66,7 +66,7 @@ export const catalog = {
   'flush-binary-logs': { ...upkeep, label: 'Flush the binary logs', value: optional('Until this log (optional)') },
   'purge-binary-logs': { ...upkeep, label: 'Purge binary logs', value: required('Before this log, or “latest”'), effect: 'irreversible' },
   'set-source': { ...outside, label: 'Replicate from an outside source', value: required('Source as HOST:PORT') },
-  'set-standby-source': { ...outside, label: 'Make the cluster a standby', value: required('Source as HOST:PORT') },
+  'set-standby-source': { ...outside, label: 'Make the cluster a standby', value: required('Source as HOST:PORT'), effect: 'irreversible' },
   'remove-source': { ...outside, label: 'Remove the outside source' },
   promote: { ...outside, label: 'Promote the standby', effect: 'irreversible' },
   'rehearse-rescue': { ...upkeep, label: 'Rehearse a rescue' },

@@ -77,6 +77,7 @@ function useShown(instances: Instance[] | undefined, members: MemberStatus[] | u
   return useMemo(() => {
     const fences = new Map(formerMasters?.map((each) => [nameOf(each.Key), each.State]));
     const states = new Map(members?.filter((each) => each.State !== 'ok').map((each) => [nameOf(each.Key), each.State]));
+    const fed = members?.find((each) => each.Role === 'master' && each.MasterKey !== null);
     const work = new Map(operations?.map((each) => [nameOf(each.Key), each]));
     const sources = new Set(instances?.filter((each) => each.SemiSyncMasterEnabled).map((each) => nameOf(each.Key)));
     return (instances ?? []).map((each) => {
@@ -84,6 +85,7 @@ function useShown(instances: Instance[] | undefined, members: MemberStatus[] | u
       const [fence, memberState, running] = [fences.get(name), states.get(name), work.get(name)];
       if (!isCurrent) return { ...each, fence, memberState: 'unknown' };
       const hasSemiSyncSource = each.SemiSyncReplicaStatus && sources.has(nameOf(each.MasterKey));
+      if (fed && nameOf(fed.Key) === name && !each.IsCoMaster) return { ...each, fence, memberState, running, outside: fed };
       // An instance that keeps its identity is not drawn again.
       return fence || memberState || running || hasSemiSyncSource ? { ...each, fence, memberState, running, hasSemiSyncSource } : each;
     });

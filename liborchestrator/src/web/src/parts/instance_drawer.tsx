@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Annotation, Instance } from '../api_types.ts';
 import { duration, nameOf } from '../text.ts';
-import { errorOf, gtidOf, isReplica, lagOf, stateOf, valuesOf, type ShownInstance } from '../topology/instance_state.ts';
+import { errorOf, gtidOf, hasSource, isReplica, lagOf, stateOf, valuesOf, type ShownInstance } from '../topology/instance_state.ts';
 import { InstanceActions } from './instance_actions.tsx';
 import { LagCurve } from './lag_curve.tsx';
 import { Facts, Message, Tag, Time, type Fact } from './page_parts.tsx';
@@ -11,7 +11,7 @@ const yes = (value: boolean): string => (value ? 'yes' : 'no');
 const thread = (state: number): string => (state === 1 ? 'running' : state === 0 ? 'stopped' : state < 0 ? 'none' : 'connecting');
 
 function replicationFacts(instance: Instance): Fact[] {
-  if (!isReplica(instance)) return [['Replicates from', 'no source']];
+  if (!hasSource(instance)) return [['Replicates from', 'no source']];
   return [
     ['Replicates from', nameOf(instance.MasterKey)],
     ['Lag', lagOf(instance) || 'not known'],

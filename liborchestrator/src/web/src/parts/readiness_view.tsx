@@ -17,6 +17,22 @@ export function TakesWrites({ health }: { health: Health }) {
   return <Tag level={answer === 'yes' ? 'ok' : answer === 'no' ? 'critical' : 'muted'}>{answer}</Tag>;
 }
 
+const behind = (seconds: number | null): string => (seconds === null ? '' : `, ${seconds} s behind`);
+
+// The source of the cluster, and the servers outside it that replicate from it.
+function boundaryOf({ readiness }: Health): [string, string][] {
+  const source = readiness?.Health?.Source;
+  const guests = readiness?.Health?.Guests ?? [];
+  const list = (isStandby: boolean): string =>
+    guests.filter((each) => each.IsStandby === isStandby).map((each) => nameOf(each.Key) + behind(each.LagSeconds)).join('; ');
+  const facts: [string, string][] = [
+    [source?.IsStandby ? 'Standby of' : 'Fed by', source ? nameOf(source.Key) + behind(source.LagSeconds) : ''],
+    ['Standby', list(true)],
+    ['Guests', list(false)],
+  ];
+  return facts.filter(([, value]) => value !== '');
+}
+
 export function ReadinessFacts({ health }: { health: Health }) {
   const verdict = health.readiness?.Health;
   const endpoints = verdict?.EndpointsLeadToMaster ?? 'not-applicable';
@@ -30,6 +46,7 @@ export function ReadinessFacts({ health }: { health: Health }) {
           verdict ? ['Could lose', verdict.CouldLose] : ['Durability', durabilityOf(health)],
           ['Endpoints correct', endpoints === 'not-applicable' ? '' : endpoints],
           ['Worst lag', worstLagOf(health)],
+          ...boundaryOf(health),
           ['Successor', <Successor health={health} />],
         ]}
       />

@@ -7,6 +7,7 @@ interface Additions {
   memberState?: MemberStatus['State'] | undefined; // from the verdict on its cluster
   running?: RunningOperation | undefined;
   hasSemiSyncSource?: boolean;
+  outside?: MemberStatus | undefined; // of a master that has an outside source
   isInMaintenance?: boolean;
   outcome?: State; // of a simulated failure
   note?: string; // shown on its card in place of an error
@@ -59,11 +60,14 @@ export function errorOf(instance: TreeInstance): string {
 }
 
 export function lagOf(instance: TreeInstance): string {
+  if (instance.outside) return instance.outside.LagSeconds === null ? '' : `${instance.outside.LagSeconds} s`;
   const lag = instance.ReplicationLagSeconds;
   return lag?.Valid ? `${lag.Int64} s` : '';
 }
 
-export const isReplica = (instance: TreeInstance): boolean => instance.MasterKey.Hostname !== '';
+export const hasSource = (instance: TreeInstance): boolean => instance.MasterKey.Hostname !== '';
+
+export const isReplica = (instance: TreeInstance): boolean => hasSource(instance) && !instance.outside;
 
 export function roleOf(instance: TreeInstance): string {
   if (instance.fence) return 'old master';
@@ -78,6 +82,8 @@ export function stateOf(instance: TreeInstance): State {
   // A second writer is worse than any of those, unless the probe is outdated.
   if (judged && (instance.fence !== 'writable' || instance.memberState === 'unknown')) return judged;
   if (instance.fence) return fenceStates[instance.fence];
+  const isStopped = instance.ReplicationIOThreadState !== 1 || instance.ReplicationSQLThreadState !== 1;
+  if (instance.outside && isStopped && instance.IsLastCheckValid) return { level: 'critical', text: 'not replicating' };
   const problems = (instance.Problems ?? []).map((name) => problemTexts[name] ?? { level: 'warning', text: name } as const);
   const worst = problems.find((each) => each.level === 'critical') ?? problems[0];
   if (!worst) return { level: 'ok', text: 'ok' };
@@ -110,7 +116,7 @@ export function valuesOf(instance: TreeInstance): Record<'Mode' | 'Lag' | 'Semi-
   const isLive = instance.Version !== undefined;
   return {
     Mode: current(instance.ReadOnly ? 'read-only' : 'writable'),
-    Lag: isLive && isReplica(instance) ? current(lagOf(instance)) : '',
+    Lag: isLive && hasSource(instance) ? current(lagOf(instance)) : '',
     'Semi-sync': isLive ? current(semiSyncOf(instance)) : '',
   };
 }

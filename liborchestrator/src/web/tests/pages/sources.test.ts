@@ -45,8 +45,17 @@ test('a cluster becomes a standby, is promoted, and is then fed', async () => {
   execute(sandbox, 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL gtid_domain_id = 7', master);
   await until('it is discovered', () => orchestrator.ask(`discover/${master.host}/${master.port}`));
 
-  await carryOut(master, 'Make the cluster a standby', { source });
+  await carryOut(master, 'Make the cluster a standby', { source, confirmation: nameOf(master) });
   expect(hasChannel()).toBe(true);
+  const card = page.locator(`.card[data-name="${nameOf(master)}"]`);
+  await page.goto(orchestrator.url(`/web/cluster/instance/${master.host}/${master.port}`));
+  await page.getByText(`${nameOf(source)}, 0 s behind`).waitFor();
+  expect(await card.innerText()).toContain('master');
+  await carryOut(master, 'Stop replication');
+  await card.getByText('not replicating').waitFor();
+  await carryOut(master, 'Start replication');
+  await page.goto(orchestrator.url(`/web/cluster/instance/${source.host}/${source.port}`));
+  await page.getByText(`${nameOf(master)}, 0 s behind`).waitFor();
   execute(sandbox, 'SET GLOBAL read_only = ON', source);
   await carryOut(master, 'Promote the standby', { confirmation: nameOf(master) });
   expect([hasChannel(), execute(sandbox, 'SELECT @@read_only', master)]).toEqual([false, '0']);
