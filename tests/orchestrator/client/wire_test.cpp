@@ -44,6 +44,8 @@ void for_each_type(Visit visit) {
   visit(topology::recovery::StepReport(), "OperationStep", 0);
   visit(topology::supervisor::DrainReport(), "DrainReport", 0);
   visit(topology::supervisor::MemberStatus(), "MemberStatus", 0);
+  visit(topology::supervisor::SourceStatus(), "SourceStatus", 0);
+  visit(topology::supervisor::GuestStatus(), "GuestStatus", 0);
   visit(topology::supervisor::WhatIf(), "WhatIfOutcome", 0);
 }
 
