@@ -301,6 +301,17 @@ TEST_CASE("An alias belongs to one cluster, the others are called by their names
   CHECK(cluster(fleet.build(), "b1").alias == "shop");
 }
 
+TEST_CASE("The alias of a server does not pass to the source that its first probe reveals") {
+  Fleet fleet;
+  fleet.inputs.alias_of_name = [](const std::string& name) { return name == "west1:3306" ? "west" : ""; };
+  fleet.add_unmeasured("west1").add("west2", "west1");
+  CHECK(cluster(fleet.build(), "west2").alias == "west");
+  Fleet probed;
+  probed.inputs = fleet.inputs;
+  probed.add("east1").add("west1", "east1").add("west2", "west1");
+  CHECK(cluster(probed.build(), "east1").alias == "east1:3306");
+}
+
 TEST_CASE("An alias stays with a cluster that waits for its failover, and leaves one that is gone") {
   Fleet fleet;
   fleet.inputs.alias_of_name = [](const std::string&) { return "shop"; };
