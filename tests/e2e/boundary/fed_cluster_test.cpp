@@ -224,7 +224,8 @@ TEST_CASE("setup prepares a standby that replicates already, and logs nothing on
 
   shop.add_source_account();
   const e2e::Client feeder([&] { return shop.source.endpoint(); });
-  REQUIRE(shop.dba.sees({"set-source", master.endpoint(), source, "--standby"}, 0, "read-only standby"));
+  REQUIRE(follows(master, shop.source));
+  REQUIRE(shop.dba.sees({"set-source", master.endpoint(), source, "--standby"}, 0, "which " + source + " lacks"));
   CHECK(shop.dba.sees({"status", "shop"}, 0, "is a read-only standby of " + source));
   shop.user.api = "http://127.0.0.1:" + std::to_string(shop.user.port.port());
   const auto repeated = shop.user.setup(flags);

@@ -231,6 +231,14 @@ TEST_CASE("MySQL 8.0 is upgraded to 8.4 through a new cluster, and the way back 
   sites.check_no_row_is_lost();
 }
 
+TEST_CASE("A change of site is refused if the standby has a transaction of its own") {
+  TwoSites sites(sandbox::Flavour::mariadb);
+  REQUIRE(follows(sites.west.servers[0], sites.east.servers[0]));
+  sites.west.servers[0].execute("SET STATEMENT gtid_domain_id = 9 FOR CREATE DATABASE stray");
+  CHECK(sites.east.dba.gets(sites.command("Change the site", 0), 1, "--allow errant-transactions"));
+  CHECK_FALSE(sites.east.is_closed());
+}
+
 TEST_CASE("A lost site stays read-only when it returns, and is rewound to a standby") {
   check_lost_site(sandbox::Flavour::mariadb);
 }

@@ -170,6 +170,9 @@ class Declaration {
       co_return;
     }
     wanted_.defect = find_defect(master_, *other_);
+    if (const auto extra = describe_extra(master_, *other_); wanted_.defect.empty() && !extra.empty()) {
+      operation_.report.warnings.push_back(format("{} {}", master_.key(), extra));
+    }
     wanted_.was_standby = other_->reverse_channel.has_value();
     wanted_.site = co_await list_site(operation_, own_, *other_);
     if (!other_->doubt.empty()) {

@@ -65,12 +65,32 @@ std::string extra_transactions(const Server& master, const SiteServer& other) {
   return extra.empty() ? "" : "transactions up to " + extra.to_string();
 }
 
+bool replicates_from(const Server& master, const SiteServer& source) {
+  return std::ranges::any_of(master.state.outside_channels, [&](const ReplicationChannel& each) {
+    return each.is_replicating() && each.source_server_id == source.state.server_id;
+  });
+}
+
 // A channel that replicates needs nothing that is purged; it may ignore a GTID domain.
 TransactionSet purged_too_early(const Server& master, const SiteServer& source) {
-  const auto is_current = [](const ReplicationChannel& each) { return each.is_replicating(); };
-  return std::ranges::any_of(master.state.outside_channels, is_current) && master.state.version.is_mariadb()
-             ? TransactionSet()
-             : source.state.purged.subtracted(transactions_of(master));
+  return replicates_from(master, source) ? TransactionSet() : source.state.purged.subtracted(transactions_of(master));
+}
+
+// The standby was read last, so the master's own transactions are left out.
+std::string written_on_standby(const Server& master, const SiteServer& standby) {
+  if (!standby.state.version.is_mariadb()) {
+    const auto extra = recovery::mysql_set(standby.state.executed.subtracted(transactions_of(master)))
+                           .without_uuids({&master.state.server_uuid, 1});
+    return extra.empty() ? "" : recovery::brief(TransactionSet(extra));
+  }
+  const auto known = known_gtids(master.state, master.state.executed);
+  MariadbGtidPosition extra;
+  for (const auto& gtid : gtids_of(standby.state.binlog_state)) {
+    if (gtid.server_id != master.state.server_id && !has_gtid(known, gtid)) {
+      extra.add(gtid);
+    }
+  }
+  return extra.empty() ? "" : "transactions up to " + extra.to_string();
 }
 
 // A member skips every transaction that has its own server_id.
@@ -135,6 +155,12 @@ Result<void> check_takeover(const Operation& operation, const Server& master, co
   if (channel.behind_source > most_lag) {
     return operation.refuse(Refusal::lag, "the standby {} is {} s behind, and no site would take writes meanwhile",
                             name, channel.behind_source->count());
+  }
+  // A fed master may have applied more since it was read.
+  if (const auto extra = master.state.outside_channels.empty() ? written_on_standby(master, other.master()) : "";
+      !extra.empty()) {
+    return operation.refuse(Refusal::errant_transactions, "the standby {} has {}, which {} lacks and would apply", name,
+                            extra, master.key());
   }
   return {};
 }
@@ -262,14 +288,19 @@ Result<void> check_other_side(const Operation& operation, const Server& master, 
 }
 
 // A site whose master was not found may be behind this cluster, and so may a standby of this cluster.
+std::string describe_extra(const Server& master, const OtherSite& other) {
+  const bool is_comparable = other.doubt.empty() && !other.reverse_channel && shares_history(other.source(), master);
+  const auto extra = is_comparable ? extra_transactions(master, other.master()) : "";
+  return extra.empty() ? "" : format("has {}, which {} lacks", extra, other.master().key());
+}
+
+// A channel that an operator has started is kept. A change of site then refuses the extra transactions.
 std::string find_defect(const Server& master, const OtherSite& other) {
   const auto& source = other.source();
   if (const auto missing = purged_too_early(master, source); !missing.empty()) {
     return format("lacks {}, which {} has purged", recovery::brief(missing), source.key());
   }
-  const bool is_comparable = other.doubt.empty() && !other.reverse_channel && shares_history(source, master);
-  const auto extra = is_comparable ? extra_transactions(master, other.master()) : "";
-  return extra.empty() ? "" : format("has {}, which {} lacks", extra, other.master().key());
+  return replicates_from(master, source) ? "" : describe_extra(master, other);
 }
 
 bool has_transactions_of(const SiteServer& server, const ServerState& master) {

@@ -16,6 +16,8 @@ namespace topology::operations {
 
 // Why the master must be rebuilt before it can be a standby of that site; "" if it need not.
 [[nodiscard]] std::string find_defect(const Server& master, const OtherSite& other);
+// "has …, which … lacks"; "" if the master has no transaction that the other site lacks.
+[[nodiscard]] std::string describe_extra(const Server& master, const OtherSite& other);
 // Whether the server has a transaction that the master wrote. Only MariaDB needs to know.
 [[nodiscard]] bool has_transactions_of(const SiteServer& server, const ServerState& master);
 
