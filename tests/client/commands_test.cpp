@@ -158,9 +158,9 @@ TEST_CASE("each command requests its path", "[client]") {
     CAPTURE(name);
     CHECK(path_of(name, options) == path);
   }
-  // help and which-api request nothing.
+  // help and which-api request nothing, and switch-site makes several requests.
   const auto others = std::ranges::count_if(commands(), [](const Command& each) { return each.operation == nullptr; });
-  CHECK(static_cast<std::size_t>(others) == expected.size() + 2);
+  CHECK(static_cast<std::size_t>(others) == expected.size() + 3);
 }
 
 TEST_CASE("an operation's path follows from its row", "[client]") {

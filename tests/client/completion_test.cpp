@@ -20,7 +20,7 @@ std::string offered(std::string words, const std::string& api = "no://node") {
 }  // namespace
 
 TEST_CASE("commands, their own options and fixed values are completed without a node", "[client]") {
-  CHECK(offered("swi") == "switchover ");
+  CHECK(offered("swi") == "switch-site switchover ");
   CHECK(offered("-c topology-t") == "topology-tabulated topology-tags ");
   CHECK(offered("help conn") == "connection ");
   CHECK(offered("pause shop --") == "--duration --help --json --owner --reason ");

@@ -36,7 +36,11 @@ Names served() {
   node.failure_tolerance = 1;
   node.group_findings = {{"no-leader", 0}};
   node.stores = {{.store = "consul", .is_in_sync = true}};
-  node.recoveries.health = {{.cluster = "shop", .level = 3, .problems = {{{"writes", "critical"}, 1}}}};
+  node.recoveries.health = {{.cluster = "shop",
+                             .level = 3,
+                             .problems = {{{"writes", "critical"}, 1}},
+                             .source_lag = std::chrono::seconds(0),
+                             .guest_lags = {{"db4:3306", std::chrono::seconds(0)}}}};
   return matches(metrics.text(node), "# TYPE ([a-z_]+) ");
 }
 
