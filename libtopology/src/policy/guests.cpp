@@ -119,10 +119,9 @@ std::vector<GuestStatus> guests_of(const ClusterRecord& record, const FleetView&
   return all;
 }
 
-// A probe from before this cluster's promotion may show the other site before it was closed.
-const Node* writer_at_other_site(const ClusterRecord& record, const FleetView& view) {
+const Node* writer_at_other_site(const ClusterRecord& record, const FleetView& view, SystemTime since) {
   for (const auto& guest : record.guests) {
-    const auto* const node = probe_since(*view.topology, guest.server, view.changed_at(record.last_writer()));
+    const auto* const node = probe_since(*view.topology, guest.server, since);
     if (!record.is_standby() && guest.role != Guest::Role::reader && answers(node) && !node->master &&
         !node->instance()->read_only) {
       return node;
@@ -142,11 +141,23 @@ ReadinessPoint other_writer_point(const Node& other, const Cluster& cluster, con
                  client_command("set-source", cluster.alias), other.key(), independence)};
 }
 
+// A replica that answers says nothing about its master, and a server that awaits its first probe may be the master.
 bool is_standby_unreachable(const ClusterRecord& record, const FleetView& view) {
-  const auto is_standby = [](const Guest& each) { return each.role == Guest::Role::standby; };
-  return std::ranges::any_of(record.guests, is_standby) && std::ranges::none_of(record.guests, [&](const Guest& each) {
-           return is_standby(each) && answers(view.find(each.server));
-         });
+  bool has_standby = false;
+  bool has_answer = false;
+  for (const auto& guest : record.guests) {
+    const auto* const node = guest.role == Guest::Role::standby ? view.find(guest.server) : nullptr;
+    has_standby = has_standby || guest.role == Guest::Role::standby;
+    if (node == nullptr) {
+      continue;
+    }
+    const auto& top = view.topology->node(view.topology->cluster_of(*node).root);
+    if (node->observation->check.last_checked == SystemTime() || (answers(node) && !answers(&top))) {
+      return true;
+    }
+    has_answer = has_answer || answers(node);
+  }
+  return has_standby && !has_answer;
 }
 
 std::vector<InstanceKey> outdated_standby_probes(const ClusterRecord& record, const FleetView& view) {

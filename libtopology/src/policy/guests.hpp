@@ -25,11 +25,11 @@ void follow_guests(ClusterRecord& record, const Cluster& cluster, const FleetVie
 [[nodiscard]] std::vector<GuestStatus> guests_of(const ClusterRecord& record, const FleetView& view);
 
 // A server of another site that takes writes, although it was a standby or was taken for lost. Null if there is none,
-// or if this cluster is a standby.
-[[nodiscard]] const Node* writer_at_other_site(const ClusterRecord& record, const FleetView& view);
+// or if this cluster is a standby. Only probes after `since` count.
+[[nodiscard]] const Node* writer_at_other_site(const ClusterRecord& record, const FleetView& view, SystemTime since);
 [[nodiscard]] ReadinessPoint other_writer_point(const Node& other, const Cluster& cluster, const FleetView& view);
 
-// The cluster has a standby, and none of its servers answers.
+// The cluster has a standby, and it is not known whether its master is read-only.
 [[nodiscard]] bool is_standby_unreachable(const ClusterRecord& record, const FleetView& view);
 // The servers of a standby that answered, but not in the last second.
 [[nodiscard]] std::vector<InstanceKey> outdated_standby_probes(const ClusterRecord& record, const FleetView& view);

@@ -331,7 +331,8 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
                       "it replicates from " + others + ", outside this cluster; its successor would not",
                       "declare the source with set-source"});
   }
-  if (const auto* const other = writer_at_other_site(record, view);
+  // A probe from before this cluster's promotion may show the other site before it was closed.
+  if (const auto* const other = writer_at_other_site(record, view, view.changed_at(record.last_writer()));
       other != nullptr && std::ranges::count(points, Kind::other_site, &ReadinessPoint::kind) == 0) {
     points.push_back(other_writer_point(*other, cluster, view));
   }

@@ -1,4 +1,6 @@
 // Two sites with one orchestrator group each, of which one is a standby.
+#include <csignal>
+
 #include "boundary/boundary.hpp"
 #include "topology/rewind.hpp"
 
@@ -193,9 +195,14 @@ void check_lost_site(sandbox::Flavour flavour) {
 
   east.servers.start(0);
   east.servers.start(1);
+  west.node.freeze();
+  west.servers[0].freeze();
   east.node.start();
+  REQUIRE(east.dba.sees({"status", "east"}, 2, "the master of its standby does not answer"));
+  REQUIRE(east.is_closed());
+  west.servers[0].thaw();
+  west.node.signal(SIGCONT);
   REQUIRE(east.dba.sees({"status", "east"}, 2, "takes writes at another site"));
-  REQUIRE(support::wait_until([&] { return e2e::contains(east.node.log(), "is not recovered"); }, patience));
   CHECK(east.is_closed());
   CHECK(east.dba.gets(sites.command("Change the site", 1), 1, "lacks"));
   for (const std::size_t number : {1U, 2U, 3U})

@@ -50,7 +50,7 @@ test('a cluster becomes a standby, is promoted, and is then fed', async () => {
   const card = page.locator(`.card[data-name="${nameOf(master)}"]`);
   await page.goto(orchestrator.url(`/web/cluster/instance/${master.host}/${master.port}`));
   await page.getByText(`${nameOf(source)}, 0 s behind`).waitFor();
-  expect(await card.innerText()).toContain('master');
+  expect(await card.innerText()).toContain('MASTER');
   await carryOut(master, 'Stop replication');
   await card.getByText('not replicating').waitFor();
   await carryOut(master, 'Start replication');
