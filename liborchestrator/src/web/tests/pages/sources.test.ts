@@ -54,6 +54,7 @@ test('a cluster becomes a standby, is promoted, and is then fed', async () => {
   await carryOut(master, 'Stop replication');
   await card.getByText('not replicating').waitFor();
   await carryOut(master, 'Start replication');
+  await until('the source is discovered', () => orchestrator.ask(`discover/${source.host}/${source.port}`));
   await page.goto(orchestrator.url(`/web/cluster/instance/${source.host}/${source.port}`));
   await page.getByText(`${nameOf(master)}, 0 s behind`).waitFor();
   execute(sandbox, 'SET GLOBAL read_only = ON', source);
