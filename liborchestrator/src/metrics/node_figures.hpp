@@ -1,6 +1,7 @@
 // What a node is at the moment in which its metrics are read.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
