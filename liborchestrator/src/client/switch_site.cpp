@@ -108,7 +108,11 @@ class SiteSwitch {
     const auto promoted = co_await standby_group_.promote(standby_, promotion);
     if (promoted) {
       add(*promoted);
-      report_.verdict = promoted->lines.empty() || options_.dry_run ? "" : promoted->lines.front();
+      if (promoted->loses_data) {  // SQL had made its master writable, so there is no proof
+        report_.warnings.insert(report_.warnings.end(), promoted->lines.begin(), promoted->lines.end());
+      } else if (!promoted->lines.empty() && !options_.dry_run) {
+        report_.verdict = promoted->lines.front();
+      }
       co_return ControlResult<void>();
     }
     auto error = explained(promoted.error(), standby_ + " cannot be promoted");
