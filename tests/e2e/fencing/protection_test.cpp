@@ -88,6 +88,17 @@ TEST_CASE("semi-sync and scheduled events come back after a failover, also under
                             30s));
 }
 
+TEST_CASE("a master that fails just after its semi-sync timeout has become endless is replaced") {
+  SupervisedCluster shop({.servers = 3, .semi_sync = sandbox::SemiSync::on});
+  shop[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 3600000");
+  REQUIRE_THAT(shop.order("refresh", {0}), StartsWith(R"({"Code":"OK")"));
+  REQUIRE(support::wait_until([&] { return e2e::contains(shop.server().log(), "timeout 3600000 ms"); }, 30s, 1ms));
+  shop[0].kill();
+  const bool is_replaced = support::wait_until([&] { return shop.is_writable(1) || shop.is_writable(2); }, 30s);
+  INFO(shop.server().log());
+  CHECK(is_replaced);
+}
+
 TEST_CASE("drift is repaired, but not on a downtimed server nor against an operator") {
   SupervisedCluster shop(
       {.servers = 4, .semi_sync = sandbox::SemiSync::on},

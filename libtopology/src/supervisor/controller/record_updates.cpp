@@ -94,7 +94,9 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
     co_await update_master(cluster, *master, view);
     fence_abandoned_masters(cluster, *master, view);
   }
-  if (const auto& record = view.record_of(cluster.id); record.needs_proof() && record.last_writer() == master->key()) {
+  if (const auto& record = view.record_of(cluster.id);
+      record.last_writer() == master->key() &&
+      (record.needs_proof() || rules_of(keeper_.declared_durability(cluster)).needs_proof)) {
     reviews_->consider(cluster.id, *view.topology, *master);
   }
 }

@@ -53,8 +53,8 @@ void TermReviews::consider(const ClusterId& cluster, const Topology& topology, c
     }
   }
   guess.after = guess.before;
-  const bool is_whole =
-      connected == term.holders.replicas.size() && (clients == connected || term.holders.wait_count == 0);
+  const bool is_whole = term.needs_proof && connected == term.holders.replicas.size() &&
+                        (clients == connected || term.holders.wait_count == 0);
   const auto now = operations::Clock::now();
   if (now >= not_before_[cluster] && (!is_whole || recovery::next(term, guess).value() != term)) {
     not_before_[cluster] = now + 2500ms;  // it may wait for a replica that has just gone silent
@@ -189,7 +189,17 @@ TermReviews::Task TermReviews::review(std::shared_ptr<TermReviews> self, Cluster
       readings->in_flux.push_back(replica);
     }
   }
-  if (records[cluster].observe(*readings)) {
+  // Until the term needs proof, no operation records the replicas that it lets acknowledge.
+  if (!term.needs_proof) {
+    const auto ping = self->context_.monitor.detector().last_seen(term.writer);
+    const bool is_ping_outdated =
+        ping && waits_indefinitely(ping->semi_sync) != waits_indefinitely(readings->writer->semi_sync);
+    if (is_recovering || is_ping_outdated || !readings->in_flux.empty() || !records[cluster].waits_endlessly()) {
+      co_return;
+    }
+    records[cluster] = declared(std::move(records[cluster]), Durability::wait);
+  }
+  if (records[cluster].observe(*readings) || !term.needs_proof) {
     [[maybe_unused]] const auto saved = co_await self->context_.keeper->save(cluster);
     self->context_.wake();
   }
