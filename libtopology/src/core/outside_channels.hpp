@@ -22,6 +22,14 @@ namespace topology {
   });
 }
 
+// The other site takes a read-only server with such a channel for a standby. Null if it has none.
+[[nodiscard]] const ReplicationChannel* started_named_channel(const auto& server) {
+  const auto found = std::ranges::find_if(server.outside_channels, [](const ReplicationChannel& each) {
+    return each.name == outside_channel_name && is_started(each.sql_thread);
+  });
+  return found == server.outside_channels.end() ? nullptr : &*found;
+}
+
 // Moves the selected channels to its outside_channels.
 void set_apart(auto& server, const auto& is_outside) {
   for (auto& channel : std::exchange(server.channels, {})) {

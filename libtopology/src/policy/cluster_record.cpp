@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
                        unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining))
 BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master, options))
-BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until))
+BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until, stopped_since))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
 BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
 BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded, started))

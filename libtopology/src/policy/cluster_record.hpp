@@ -57,6 +57,7 @@ struct Guest {
   Role role = Role::reader;
   std::chrono::sys_seconds stalled_since{};  // see OutsideSource
   std::chrono::sys_seconds sought_until{};   // zero once it has been discovered
+  std::chrono::sys_seconds stopped_since{};  // zero while the applier of its channel runs
 
   friend bool operator==(const Guest&, const Guest&) = default;
 };

@@ -88,6 +88,11 @@ void follow_guests(ClusterRecord& record, const Cluster& cluster, const FleetVie
     auto& own = entry_of(guests, each.server);
     own.sought_until = {};
     own.stalled_since = node->master ? sys_seconds() : follow_stall(*node, own.stalled_since, view.now);
+    if (node->master || !answers(node) || started_named_channel(*node->instance()) != nullptr) {
+      own.stopped_since = {};
+    } else if (own.stopped_since == sys_seconds() && own.role == Guest::Role::standby) {
+      own.stopped_since = std::chrono::floor<seconds>(view.now);
+    }
     const auto& site = topology.cluster_of(*node);
     if (!node->master || !record.has_guest(topology.node(site.root).key())) {
       for (const auto index : site.members) {
@@ -141,6 +146,8 @@ ReadinessPoint other_writer_point(const Node& other, const Cluster& cluster, con
                  client_command("set-source", cluster.alias), other.key(), independence)};
 }
 
+namespace {
+
 // A replica that answers says nothing about its master, and a server that awaits its first probe may be the master.
 bool is_standby_unreachable(const ClusterRecord& record, const FleetView& view) {
   bool has_standby = false;
@@ -158,6 +165,61 @@ bool is_standby_unreachable(const ClusterRecord& record, const FleetView& view) 
     has_answer = has_answer || answers(node);
   }
   return has_standby && !has_answer;
+}
+
+// A promotion stops the channel, reads this cluster's master two seconds later, and removes the channel. A channel that
+// stays stopped has been stopped by an operator, and an old master of the standby has none.
+const Node* standby_in_promotion(const ClusterRecord& record, const FleetView& view) {
+  constexpr seconds longest_stop{6};
+  const Node* without_channel = nullptr;
+  bool has_channel = false;
+  for (const auto& guest : record.guests) {
+    const auto* const node = view.find(guest.server);
+    if (guest.role != Guest::Role::standby || !answers(node) || node->instance()->is_replica()) {
+      continue;
+    }
+    if (node->instance()->outside_channels.empty()) {
+      without_channel = node;
+      continue;
+    }
+    has_channel = true;
+    if (started_named_channel(*node->instance()) == nullptr &&
+        (guest.stopped_since == sys_seconds() || view.now < guest.stopped_since + longest_stop)) {
+      return node;
+    }
+  }
+  return has_channel ? nullptr : without_channel;
+}
+
+}  // namespace
+
+std::optional<ReadinessPoint> other_site_blocker(const Node& master, const ClusterRecord& record, bool was_observed,
+                                                 const FleetView& view) {
+  const auto& check = master.observation->check;
+  const bool is_closed = check.last_check_valid && master.instance()->read_only;
+  const auto* const other = writer_at_other_site(record, view, SystemTime());
+  if (other != nullptr && (is_closed || !was_observed || other->observation->writable_since > check.last_seen)) {
+    auto point = other_writer_point(*other, view.topology->cluster_of(master), view);
+    point.severity = ReadinessPoint::Severity::prevents;
+    return point;
+  }
+  const auto blocker = [&](std::string problem, std::string_view remedy) {
+    return ReadinessPoint{ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::other_site, master.key(),
+                          std::move(problem),
+                          format("{}; if it takes no writes for certain, run {}", remedy,
+                                 client_command(is_closed ? "set-writeable" : "recover", master.key()))};
+  };
+  if (const auto* const standby = is_closed ? standby_in_promotion(record, view) : nullptr) {
+    return blocker(
+        format("its standby {} has stopped or removed its channel, and may be being promoted", standby->key()),
+        "see the status of the standby");
+  }
+  if (!was_observed && is_standby_unreachable(record, view)) {
+    return blocker(
+        "the master of its standby does not answer, and may have been promoted during an outage that no node saw",
+        "start the standby");
+  }
+  return std::nullopt;
 }
 
 std::vector<InstanceKey> outdated_standby_probes(const ClusterRecord& record, const FleetView& view) {

@@ -29,8 +29,10 @@ void follow_guests(ClusterRecord& record, const Cluster& cluster, const FleetVie
 [[nodiscard]] const Node* writer_at_other_site(const ClusterRecord& record, const FleetView& view, SystemTime since);
 [[nodiscard]] ReadinessPoint other_writer_point(const Node& other, const Cluster& cluster, const FleetView& view);
 
-// The cluster has a standby, and it is not known whether its master is read-only.
-[[nodiscard]] bool is_standby_unreachable(const ClusterRecord& record, const FleetView& view);
+// Why the recorded writer, which is dead or read-only, must not be replaced or made writable. `was_observed`: a node
+// has seen it fail. A standby that took writes while the master still did may be a drill, and delays no failover.
+[[nodiscard]] std::optional<ReadinessPoint> other_site_blocker(const Node& master, const ClusterRecord& record,
+                                                               bool was_observed, const FleetView& view);
 // The servers of a standby that answered, but not in the last second.
 [[nodiscard]] std::vector<InstanceKey> outdated_standby_probes(const ClusterRecord& record, const FleetView& view);
 

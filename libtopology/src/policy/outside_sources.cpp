@@ -47,6 +47,14 @@ class OutsideChannelRules {
     if (!record_.source && !master->instance()->read_only && has_leftover_channel(*master->instance())) {
       remove_from(*master);
     }
+    // The other site may have been promoted since the restart, so only a new promotion may make it writable.
+    if (const auto* const channel = started_named_channel(*master->instance());
+        channel != nullptr && !record_.source && master->instance()->read_only &&
+        record_.started == std::chrono::sys_seconds() && !record_.is_unconfirmed()) {
+      auto& repair = add(Kind::source_channel, *master, "a restart has interrupted its promotion");
+      repair.operation.emplace("set-standby-source", master->key());
+      repair.operation->value = channel->source.to_string();
+    }
     report_lost_sources(*master);
     if (record_.source && !state_.readings.may_be_deposed && (!record_.is_standby() || keep_closed(*master))) {
       keep_channel(*master);

@@ -5,9 +5,11 @@
 #include <boost/asio/this_coro.hpp>
 #include <map>
 
+#include "core/outside_channels.hpp"
 #include "engine/journaled_terms.hpp"
 #include "engine/reopening.hpp"
 #include "engine/run_all.hpp"
+#include "engine/write_terms.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -90,6 +92,9 @@ void MasterOpening::judge_master(const Result<void>& read) {
     refuse(RecoveryEnd::failed, master_.key, read.error().message());
   } else if (replicates(state)) {
     refuse(RecoveryEnd::outdated, master_.key, "replicates from " + state.channels.front().source.to_string());
+  } else if (const auto* const channel = started_named_channel(state);
+             channel != nullptr && state.read_only && !outside_source_of(context_.engine, server_)) {
+    refuse(RecoveryEnd::outdated, master_.key, "replicates as a standby from " + channel->source.to_string());
   } else {
     is_open_ = !state.read_only;
   }

@@ -16,8 +16,9 @@ namespace topology::operations {
 
 namespace {
 
-// A master without a channel from this cluster may be read-only only for the moment of a switchover.
-constexpr std::chrono::seconds standstill{1};
+// A master without a channel from this cluster may be read-only only for the moment of a switchover or a restart. Its
+// group makes it writable by a probe of this master that is up to a second old; see other_site_blocker().
+constexpr std::chrono::seconds standstill{2};
 
 bool follows(const InstanceKey& server, const OtherSite& other) {
   return std::ranges::any_of(other.path, [&](const SiteServer& each) {
