@@ -314,7 +314,9 @@ TEST_CASE("A fence without a second connection releases a waiting commit and doe
       cluster.loop.run(topology::mysql::ServerControl::connect(cluster.loop.executor(), connect, in(20s)));
   REQUIRE(control);
   connect.credentials.user = "refused";
-  CHECK(cluster.loop.run(topology::recovery::fence(**control, connect)));
+  const auto fenced = cluster.loop.run(topology::recovery::fence(**control, connect));
+  REQUIRE(fenced);
+  CHECK(fenced->may_have_acknowledged);
   CHECK(commits.release() == 0);
   CHECK(cluster.probe(0)->read_only);
 }

@@ -24,6 +24,8 @@ struct FenceReport {
   std::string trouble{};                 // why the clients' sessions could not be ended; "" when they were
   ServerState state{};                   // as it is now
   bool has_interrupted_commits = false;  // sessions were ended before read_only took effect
+  // MariaDB: read_only was not waiting meanwhile, so a new client's commit may have been released with theirs.
+  bool may_have_acknowledged = false;
 };
 
 // Whether the server refuses the writes of ordinary clients, and on MySQL those of administrators, too.

@@ -50,6 +50,8 @@ class Fencing {
       tasks.push_back(release_commits(is_semi_sync_source, begun + timeout));
       co_await run_all(std::move(tasks));
       report.has_interrupted_commits = report.has_interrupted_commits || !*read_only_;
+      report.may_have_acknowledged =
+          report.may_have_acknowledged || (!*read_only_ && !were_ended_in_time_ && control_.version().is_mariadb());
       co_await end_sessions();
       if (*read_only_ || were_ended_in_time_ || is_repeated || !control_.is_alive()) {
         co_return *read_only_;

@@ -55,7 +55,7 @@ boost::asio::awaitable<FencedMaster> FenceEvidence::after_fence(const ServerStat
                       .had_left_semi_sync = !before.read_only && !before.semi_sync.master_status,
                       .bypass_count = before.semi_sync.bypass_count()};
   std::optional<TransactionSet> completed;
-  if (before.read_only || fence.has_interrupted_commits) {
+  if (before.read_only || (fence.has_interrupted_commits && !fence.may_have_acknowledged)) {
     completed = co_await find_completed(before, deadline);
   }
   master.completed = completed.value_or(recovery::ended_master(fence.state, master.read_at).transactions);
