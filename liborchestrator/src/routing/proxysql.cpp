@@ -220,6 +220,25 @@ Proxy::Done Proxy::resume(std::string alias, Deadline deadline) {
   co_return done;
 }
 
+// The value is not saved, because that would also save whatever an operator is trying out.
+Proxy::Done Proxy::disable_retries(Deadline deadline) {
+  const auto name = zero_variables[0].name;
+  const auto question = fmt::format(
+      "SELECT active.variable_name AS variable_name FROM runtime_global_variables active JOIN global_variables pending "
+      "ON active.variable_name = pending.variable_name WHERE active.variable_name LIKE 'mysql-%' AND "
+      "CASE active.variable_name WHEN {} THEN active.variable_value = '1' "
+      "ELSE active.variable_value <> pending.variable_value END",
+      literal(name));
+  auto answer = co_await admin_.query(question, deadline);
+  if (answer && answer->size() == 1 && answer->row(0).text("variable_name") == name) {
+    const std::array<std::string, 2> statements{fmt::format("SET {} = 0", name), "LOAD MYSQL VARIABLES TO RUNTIME"};
+    for (std::size_t at = 0; answer && at < statements.size(); ++at) {
+      answer = co_await admin_.query(statements[at], deadline);
+    }
+  }
+  co_return answer ? kvstore::Result<void>() : answer.error();
+}
+
 Proxy::Done Proxy::examine(Deadline deadline) {
   // After PROXYSQL READONLY, even a statement that matches no row fails.
   const auto written = co_await admin_.query("UPDATE mysql_servers SET port = port WHERE 0", deadline);

@@ -56,6 +56,8 @@ class Proxy {
   [[nodiscard]] Done pause(std::string alias, kvstore::Deadline deadline);
   [[nodiscard]] Done resume(std::string alias, kvstore::Deadline deadline);
 
+  // Replaces the default of mysql-query_retries_on_failure by 0, unless other variables wait to be loaded.
+  [[nodiscard]] Done disable_retries(kvstore::Deadline deadline);
   // Brings advice() up to date.
   [[nodiscard]] Done examine(kvstore::Deadline deadline);
   [[nodiscard]] std::vector<api::StoreHealth::Advice> advice() const;

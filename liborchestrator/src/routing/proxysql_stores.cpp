@@ -62,6 +62,9 @@ class HostgroupStore final : public kvstore::KvStore {
   awaitable<Result<void>> transact(kvstore::Transaction transaction, Deadline deadline) override;
   awaitable<Result<void>> check_writable(std::string /*key*/, Deadline deadline) override {
     auto done = co_await proxy_->admin().save(deadline);
+    if (done && role_ == Role::writer) {  // after a failure, advice() names the variable
+      [[maybe_unused]] const auto disabled = co_await proxy_->disable_retries(deadline);
+    }
     if (done) {
       done = co_await proxy_->examine(deadline);
     }

@@ -63,7 +63,9 @@ void check_two_proxies(sandbox::Flavour flavour) {
   }
   CHECK_THAT(cluster.node.answer({"proxysql-test"}), Contains(second.admin_address() + ": OK"));
   CHECK_THAT(cluster.node.answer({"proxysql-servers"}), Contains("hostgroup 10: " + name(0) + ", ONLINE"));
-  CHECK(cluster.shows({"failover-readiness"}, 0, "mysql-query_retries_on_failure"));
+  CHECK(cluster.shows({"failover-readiness"}, 0, "mysql-auto_increment_delay_multiplex"));
+  CHECK(second.admin("SELECT variable_value FROM runtime_global_variables WHERE variable_name LIKE '%query_retries%'")
+            .scalar() == "0");
   CHECK_FALSE(e2e::contains(cluster.node.answer({"failover-readiness"}), first.admin_address()));
 
   e2e::Client client([&proxies] { return proxies[0].address(); });
