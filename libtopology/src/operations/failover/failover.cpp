@@ -31,7 +31,7 @@ void Failover::record_relay_logs() {
   }
 }
 
-safety::Objections Failover::lasting_risks(const Candidate& candidate, std::span<const Candidate> all) const {
+safety::Objections Failover::lasting_risks(const Contender& candidate, std::span<const Contender> all) const {
   const auto errant = errant_in(candidate, lost, all);
   auto objections = safety::may_succeed(candidate, {lost, {}, nullptr},
                                         errant.empty() ? "" : "has errant transactions: " + brief(errant));

@@ -40,7 +40,7 @@ struct Failover {
   // the log held.
   void record_relay_logs();
   // The risks that outlast a promotion of the candidate.
-  [[nodiscard]] safety::Objections lasting_risks(const Candidate& candidate, std::span<const Candidate> all) const;
+  [[nodiscard]] safety::Objections lasting_risks(const Contender& candidate, std::span<const Contender> all) const;
 };
 
 // A replica that is fit to take the master's place, and has caught up.
@@ -48,7 +48,7 @@ struct ChosenReplica {
   ReplicaSession* replica = nullptr;
   TransactionSet transactions{};
   TransactionSet rescued{};              // the part of them that came from a donor
-  std::vector<Candidate> frozen_late{};  // the replicas whose receivers were stopped last, as they were read then
+  std::vector<Contender> frozen_late{};  // the replicas whose receivers were stopped last, as they were read then
 
   // The old master's transactions in another replica's set that this one lacks.
   [[nodiscard]] TransactionSet lacks(const TransactionSet& set, const ReplicaSession& other,
@@ -59,10 +59,10 @@ struct ChosenReplica {
 struct NewMaster : ChosenReplica {
   struct Beginning {
     RecoveryContext::Clock::time_point time;
-    std::vector<Candidate> replicas;
+    std::vector<Contender> replicas;
   };
 
-  Candidate as_replica{};              // its state just before the promotion
+  Contender as_replica{};              // its state just before the promotion
   BinlogCoordinates start{};           // the end of its binary log before its first write; empty if that is unknown
   std::optional<Beginning> pending{};  // its write term is stored, and it is not writable yet
   std::optional<std::uint32_t> semi_sync_replicas{};  // the number for which semi-sync was last configured

@@ -44,7 +44,7 @@ asio::awaitable<Result<BinlogCoordinates>> find_position(Failover& failover, con
   if (!applied) {
     co_return applied.error();
   }
-  const auto end_of = [&](const Candidate& server) {
+  const auto end_of = [&](const Contender& server) {
     const auto* channel = source_channel(server.state, failover.lost);
     const bool has_ended = channel != nullptr && is_from(*channel, failover.lost) &&
                            channel->exec_coordinates == channel->read_coordinates;

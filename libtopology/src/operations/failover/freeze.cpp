@@ -15,7 +15,7 @@ namespace {
 
 // The supervisor asks this before it begins, but a replica may have gone silent since its last probe. A dry run assumes
 // that the master has crashed.
-std::string describe_unrevoked(const Failover& failover, const std::vector<Candidate>& replicas) {
+std::string describe_unrevoked(const Failover& failover, const std::vector<Contender>& replicas) {
   const auto& failure = failover.failure;
   const auto& holders = failure.lost.holders;
   std::vector<InstanceKey> unread;

@@ -29,8 +29,8 @@ constexpr auto keep_waiting = OnStall::keep_waiting;
 
 // The replicas that an interrupted recovery has moved look like siblings of the failed server by now.
 IntermediateMasterFailure without_moved_replicas(IntermediateMasterFailure failure) {
-  const auto key_of = [](const Candidate& server) { return server.instance->key; };
-  std::erase_if(failure.servers, [&](const Candidate& server) {
+  const auto key_of = [](const Contender& server) { return server.instance->key; };
+  std::erase_if(failure.servers, [&](const Contender& server) {
     return std::ranges::count(failure.replicas, key_of(server), key_of) > 0;
   });
   return failure;
@@ -173,7 +173,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
 
 NewSource IntermediateMasterRecovery::next_source(const Move& move) const {
   auto servers = servers_.candidates();
-  std::erase_if(servers, [&move](const Candidate& server) {
+  std::erase_if(servers, [&move](const Contender& server) {
     return server.instance->key == move.source || std::ranges::count(move.failed_sources, server.instance->key) > 0;
   });
   return choose_new_source(failure_.lost, move.replica->candidate(), servers);

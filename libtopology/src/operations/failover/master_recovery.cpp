@@ -69,7 +69,7 @@ Certificate certify_replacement(Replacement replacement, const LostMaster& lost,
   for (const auto& late : master.frozen_late) {
     evidence.frozen.push_back(late.instance->key);
     std::ranges::replace_if(
-        evidence.after, [&](const Candidate& each) { return each.instance->key == late.instance->key; }, late);
+        evidence.after, [&](const Contender& each) { return each.instance->key == late.instance->key; }, late);
   }
   evidence.lost = lost;
   evidence.successor = master.replica->key();

@@ -66,7 +66,7 @@ bool is_dispensable(const ReplicaSession& moved, const ReplicaSessions& replicas
 void update_candidates_after_hooks(Failover& failover) {
   auto& replicas = failover.replicas;
   replicas.release_moved([&](const ReplicaSession& replica) { return is_dispensable(replica, replicas); });
-  replicas.renew([&](Candidate& candidate) {
+  replicas.renew([&](Contender& candidate) {
     const auto* const probed = candidate.instance->primary_channel();
     const bool was_stopped = probed != nullptr && !is_started(probed->io_thread);
     failover.options.renew(candidate);

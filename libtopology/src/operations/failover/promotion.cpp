@@ -128,8 +128,8 @@ asio::awaitable<Result<void>> allow_writes(Failover& failover, NewMaster& master
 }
 
 // An outage is harm too, so a replica with risks is promoted as a last resort. An operator must then check the data.
-void report_risks(Failover& failover, const InstanceKey& key, std::span<const Candidate> replicas) {
-  const auto& successor = *std::ranges::find(replicas, key, [](const Candidate& each) { return each.state.key; });
+void report_risks(Failover& failover, const InstanceKey& key, std::span<const Contender> replicas) {
+  const auto& successor = *std::ranges::find(replicas, key, [](const Contender& each) { return each.state.key; });
   if (const auto doubt = doubt_about_filters(successor, failover.lost);
       !doubt.empty() && !failover.policy.overrides().allows(Refusal::replication_filters)) {
     failover.context.failed(Step::choose, steady_clock::now(), key, doubt + "; check the data of the cluster");

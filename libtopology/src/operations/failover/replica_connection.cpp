@@ -40,7 +40,7 @@ bool has_countable_gtids(const ReplicationChannel& channel) noexcept {
          (channel.mariadb_using_gtid.empty() && !channel.retrieved_gtid_set.empty());
 }
 
-ReplicaConnection::ReplicaConnection(asio::any_io_executor executor, Candidate candidate, const LostMaster& lost,
+ReplicaConnection::ReplicaConnection(asio::any_io_executor executor, Contender candidate, const LostMaster& lost,
                                      const RecoveryOptions& options, RecoveryContext& context)
     : executor_(std::move(executor)),
       candidate_(std::move(candidate)),
@@ -207,7 +207,7 @@ std::vector<std::string> ReplicaConnection::first_queries() const {
   return queries;
 }
 
-void ReplicaConnection::renew(const std::function<void(Candidate&)>& renew) {
+void ReplicaConnection::renew(const std::function<void(Contender&)>& renew) {
   renew(candidate_);
   if (login_error_.code) {
     candidate_.veto = "it accepts no new login: " + login_error_.message();
@@ -240,7 +240,7 @@ asio::awaitable<Result<operations::Server::Turn>> ReplicaConnection::log_in() {
     co_return turn;
   }
   login_error_ = turn.error();
-  renew([](Candidate&) {});
+  renew([](Contender&) {});
   co_return borrowed;
 }
 

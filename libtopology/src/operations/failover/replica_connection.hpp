@@ -21,9 +21,6 @@
 
 namespace topology::recovery {
 
-// The installed headers cannot use this name, which topology::supervisor has for another type.
-using Candidate = Contender;
-
 // Confined to one executor; one call at a time. The engine owns the session, and journals, makes and undoes every
 // change.
 class ReplicaConnection {
@@ -39,7 +36,7 @@ class ReplicaConnection {
   };
 
   // The lost master, the options and the context outlive it.
-  ReplicaConnection(boost::asio::any_io_executor executor, Candidate candidate, const LostMaster& lost,
+  ReplicaConnection(boost::asio::any_io_executor executor, Contender candidate, const LostMaster& lost,
                     const RecoveryOptions& options, RecoveryContext& context);
   ReplicaConnection(const ReplicaConnection&) = delete;
   ReplicaConnection& operator=(const ReplicaConnection&) = delete;
@@ -75,7 +72,7 @@ class ReplicaConnection {
   // ---- What is known of the replica --------------------------------------------------------------------------------
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return candidate_.instance->key; }
-  [[nodiscard]] const Candidate& candidate() const noexcept { return candidate_; }
+  [[nodiscard]] const Contender& candidate() const noexcept { return candidate_; }
   // The channel from the lost master; null if it has none.
   [[nodiscard]] const ReplicationChannel* channel() const noexcept;
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
@@ -125,7 +122,7 @@ class ReplicaConnection {
   void exclude(std::string reason) { candidate_.trouble = std::move(reason); }
   // The replica is no longer chosen. If it still answers, what it has received counts, and it may follow.
   Task fail(std::string reason);
-  void renew(const std::function<void(Candidate&)>& renew);
+  void renew(const std::function<void(Contender&)>& renew);
   void set_blocked_by(std::string cause) { candidate_.blocked_by = std::move(cause); }
   void set_second_choice(std::string reason) { candidate_.second_choice = std::move(reason); }
   void set_being_promoted(bool is_being_promoted) noexcept { is_being_promoted_ = is_being_promoted; }
@@ -145,7 +142,7 @@ class ReplicaConnection {
   [[nodiscard]] std::optional<InstanceKey> find_other_source() const;
 
   boost::asio::any_io_executor executor_;
-  Candidate candidate_;
+  Contender candidate_;
   const LostMaster& lost_;
   const RecoveryOptions& options_;
   RecoveryContext& context_;

@@ -15,7 +15,7 @@ namespace topology::recovery {
 namespace asio = boost::asio;
 using std::chrono::steady_clock;
 
-ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Candidate> replicas,
+ReplicaSessions::ReplicaSessions(const asio::any_io_executor& executor, std::vector<Contender> replicas,
                                  const LostMaster& lost, const RecoveryOptions& options, RecoveryContext& context)
     : lost_(lost), context_(context) {
   for (auto& replica : replicas) {
@@ -32,7 +32,7 @@ void ReplicaSessions::resume(const std::vector<JournalEntry>& journal) {
   }
 }
 
-void ReplicaSessions::renew(const std::function<void(Candidate&)>& renew) {
+void ReplicaSessions::renew(const std::function<void(Contender&)>& renew) {
   for (const auto& replica : all_) {
     replica->renew(renew);
   }
@@ -43,8 +43,8 @@ ReplicaSession* ReplicaSessions::find(const std::optional<InstanceKey>& key) con
   return found == all_.end() ? nullptr : found->get();
 }
 
-std::vector<Candidate> ReplicaSessions::candidates() const {
-  std::vector<Candidate> candidates;
+std::vector<Contender> ReplicaSessions::candidates() const {
+  std::vector<Contender> candidates;
   candidates.reserve(all_.size());
   for (const auto& replica : all_) {
     candidates.push_back(replica->candidate());
@@ -161,7 +161,7 @@ asio::awaitable<void> ReplicaSessions::receive(TransactionSet wanted) {
 // A receiver that is slow to stop is waited for only if no other replica can be promoted.
 asio::awaitable<void> ReplicaSessions::freeze(ReplicaSession& replica, const ChoicePolicy& policy) {
   return replica.threads.freeze([this, &policy] {
-    std::vector<Candidate> known;
+    std::vector<Contender> known;
     for (const auto& each : all_) {
       auto& candidate = known.emplace_back(each->candidate());
       if (each->has_failed_to_freeze()) {
@@ -216,7 +216,7 @@ operations::Done ReplicaSessions::await_account_check(ReplicaSession& candidate)
     }
     const auto accepted = co_await other->outcome(uses_tls);
     if (accepted) {
-      candidate.renew([](Candidate& each) {
+      candidate.renew([](Contender& each) {
         each.second_choice = "it refuses the replication account, so the other replicas could not follow it";
       });
       co_return outcome;

@@ -19,7 +19,7 @@ class ReplicaSessions {
  public:
   using Task = boost::asio::awaitable<void>;
 
-  ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Candidate> replicas, const LostMaster& lost,
+  ReplicaSessions(const boost::asio::any_io_executor& executor, std::vector<Contender> replicas, const LostMaster& lost,
                   const RecoveryOptions& options, RecoveryContext& context);
   // See ReplicaConnection::resume().
   void resume(const std::vector<JournalEntry>& journal);
@@ -47,11 +47,11 @@ class ReplicaSessions {
                        RecoveryContext::Clock::time_point begun);
 
   // See RecoveryOptions::renew.
-  void renew(const std::function<void(Candidate&)>& renew);
+  void renew(const std::function<void(Contender&)>& renew);
 
   [[nodiscard]] const std::vector<std::unique_ptr<ReplicaSession>>& all() const noexcept { return all_; }
   [[nodiscard]] ReplicaSession* find(const std::optional<InstanceKey>& key) const;
-  [[nodiscard]] std::vector<Candidate> candidates() const;
+  [[nodiscard]] std::vector<Contender> candidates() const;
   // See RecoveryContext::begin(). The entry gets the state of each replica.
   [[nodiscard]] boost::asio::awaitable<bool> save_evidence(JournalEntry entry);
   // Ends the recovery if somebody else has moved a replica. Either the topology snapshot is outdated, or an operator is

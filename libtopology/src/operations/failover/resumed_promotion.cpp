@@ -39,7 +39,7 @@ PromotionResult::Next replace_unreachable_successor(Failover& failover, const Re
 // The server was found fit to replace the old master, so that master's settings stand in for its own until it is read.
 MasterFailure with_forgotten_successor(MasterFailure failure) {
   const auto interrupted = read_journal(failure.journal);
-  const auto key_of = [](const Candidate& each) { return each.instance->key; };
+  const auto key_of = [](const Contender& each) { return each.instance->key; };
   if (interrupted.promoted.empty() || std::ranges::count(failure.replicas, interrupted.promoted.back(), key_of) > 0) {
     return failure;
   }

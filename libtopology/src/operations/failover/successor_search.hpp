@@ -32,7 +32,7 @@ class SuccessorSearch {
   const ReplicaSession* previous_;
   bool has_begun_ = false;
   std::optional<TransactionSet> rescued_;  // a rescue is tried once
-  std::vector<Candidate> frozen_late_;
+  std::vector<Contender> frozen_late_;
 };
 
 // ---- unread_replicas.cpp -------------------------------------------------------------------------------------------
@@ -62,7 +62,7 @@ boost::asio::awaitable<void> apply_uncounted_relay_logs(Failover& failover);
 // ---- remaining_receivers.cpp ---------------------------------------------------------------------------------------
 
 struct LateFreeze {
-  std::vector<Candidate> frozen;
+  std::vector<Contender> frozen;
   bool is_choice_valid = false;
 };
 
