@@ -34,7 +34,7 @@ async function sendDrain(path: '/drain' | '/undrain', instance: Key, body: objec
   return { message, report: { End: 'done', SuccessorKey: null, Lines: report.Steps, Warnings: report.Warnings, Errors: [], Steps: [], Statements: [], Tree: '' } };
 }
 
-async function send({ operation, instance, destination, options }: OperationRequest, body: object): Promise<OperationAnswer> {
+export async function send({ operation, instance, destination, options }: OperationRequest, body: object): Promise<OperationAnswer> {
   if (operation === 'drain' || operation === 'undrain') return sendDrain(`/${operation}`, instance, body);
   const values = { operation, host: instance.Hostname, port: instance.Port, ...(destination && { designatedHost: destination.Hostname, designatedPort: destination.Port }) };
   const path = destination ? '/operations/{operation}/{host}/{port}/{designatedHost}/{designatedPort}' : '/operations/{operation}/{host}/{port}';

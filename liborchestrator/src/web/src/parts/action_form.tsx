@@ -47,8 +47,10 @@ export function fieldsOf(form: HTMLFormElement): Record<string, string> {
   return Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, typeof value === 'string' ? value.trim() : '']));
 }
 
-interface Props {
-  path: ActionPath;
+// One route, or a function that returns the message.
+type Target = { path: ActionPath } | { perform: (fields: Record<string, string>) => Promise<string> };
+
+type Props = Target & {
   values?: Values;
   label: string; // of the button
   confirm?: string; // the name of what a destructive action acts on, which must be typed
@@ -56,9 +58,9 @@ interface Props {
   bodyOf?: (fields: Record<string, string>) => object; // by default the fields themselves
   onDone?: (fields: Record<string, string>) => void;
   children?: ComponentChildren; // fields, whose names are the server's
-}
+};
 
-export function ActionForm({ path, values = {}, label, confirm, isDisabled = false, bodyOf, onDone, children }: Props) {
+export function ActionForm({ values = {}, label, confirm, isDisabled = false, bodyOf, onDone, children, ...target }: Props) {
   const [state, setState] = useState({ isBusy: false, error: '' });
   const [typed, setTyped] = useState('');
   const isConfirmed = !isDisabled && (confirm === undefined || typed.trim() === confirm);
@@ -67,7 +69,7 @@ export function ActionForm({ path, values = {}, label, confirm, isDisabled = fal
     outcome.value = '';
     setState({ isBusy: true, error: '' });
     try {
-      const { message } = (await post(path, values, bodyOf?.(fields) ?? fields)) as { message: string };
+      const message = 'perform' in target ? await target.perform(fields) : ((await post(target.path, values, bodyOf?.(fields) ?? fields)) as { message: string }).message;
       setState({ isBusy: false, error: '' });
       setTyped('');
       form.reset();

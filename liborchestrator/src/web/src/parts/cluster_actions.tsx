@@ -5,6 +5,7 @@ import { shortName } from '../display.ts';
 import { isPaused, serversToRecover, type Health } from '../health.ts';
 import { go } from '../navigation.ts';
 import { OperationButton } from '../operations/operation_dialog.tsx';
+import { SwitchSite } from '../operations/switch_site.tsx';
 import { useResource } from '../resource.ts';
 import { clusterAddress, clusterTitle, nameOf } from '../text.ts';
 import { ActionForm, Field, FoldedAction, Select, useMayChange } from './action_form.tsx';
@@ -96,6 +97,8 @@ export function UrgentActions({ health }: { health: Health }) {
 export function ClusterActions({ cluster, health, instances }: { cluster: ClusterInfo; health: Health | undefined; instances: Instance[] }) {
   const master = instances.find((each) => nameOf(each.Key) === cluster.ClusterName);
   const candidates = instances.filter((each) => nameOf(each.MasterKey) === cluster.ClusterName).map((each) => each.Key);
+  const verdict = health?.readiness?.Health;
+  const standbys = verdict?.Source?.IsStandby ? [] : (verdict?.Guests ?? []).filter((each) => each.IsStandby);
   if (!useMayChange()) return null;
   return (
     <div class="cluster-actions">
@@ -106,6 +109,7 @@ export function ClusterActions({ cluster, health, instances }: { cluster: Cluste
         <Dialog title={`Change ${clusterTitle(cluster)}`}>
           <section>
             <SetAlias cluster={cluster} />
+            {master && standbys.map(({ Key: standby }) => <SwitchSite key={nameOf(standby)} cluster={cluster} primary={master.Key} standby={standby} />)}
             <ForceFailover master={cluster.ClusterName} candidates={candidates} />
           </section>
         </Dialog>

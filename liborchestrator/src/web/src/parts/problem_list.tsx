@@ -1,12 +1,20 @@
 // Problems, each with its cause and the control that fixes it.
 import type { ComponentChildren } from 'preact';
-import type { ClusterInfo, HealthAction, HealthProblem, Work } from '../api_types.ts';
+import type { ClusterInfo, HealthAction, HealthProblem, Key, Work } from '../api_types.ts';
 import type { Problem } from '../health.ts';
 import { OperationButton } from '../operations/operation_dialog.tsx';
 import { requestFor } from '../operations/remedies.ts';
 import { count, instanceAddress, nameOf, recoveriesAddress, sentence } from '../text.ts';
 import { ActionForm, Field, FoldedAction, useMayChange } from './action_form.tsx';
 import { Host, Tag } from './page_parts.tsx';
+
+function AcceptData({ server }: { server: Key }) {
+  return (
+    <FoldedAction title="Accept its data" effect="Compare it with the master's first. The server can then be promoted again." path="/instances/{host}/{port}/acknowledge-errant" values={{ host: server.Hostname, port: server.Port }} label="Acknowledge">
+      <Field name="comment" label="Reason" />
+    </FoldedAction>
+  );
+}
 
 // Undefined for an action that has no control; null for those of UrgentActions.
 function controlFor(action: HealthAction): ComponentChildren {
@@ -15,6 +23,7 @@ function controlFor(action: HealthAction): ComponentChildren {
   if (request) return <OperationButton key={command} {...request} />;
   if (operation === 'recover' || operation === 'resume') return null;
   if (operation === 'enable-global-recoveries') return <ActionForm key={command} path="/automation/enable" label="Enable automatic recovery" />;
+  if (key && operation === 'ack-errant-transactions') return <AcceptData key={command} server={key} />;
   if (!key || (operation !== 'end-downtime' && operation !== 'end-maintenance')) return undefined;
   const label = operation === 'end-downtime' ? 'End its downtime' : 'End its maintenance';
   return <ActionForm key={command} path={`/instances/{host}/{port}/${operation}`} values={{ host: key.Hostname, port: key.Port }} label={label} />;

@@ -26,6 +26,17 @@ async function carryOut(master: Server, label: string, given: { source?: Server;
   await dialog.locator('.message.ok').waitFor();
 }
 
+async function changeSite(primary: Server, standby: Server): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  await page.goto(orchestrator.url(`/web/cluster/instance/${primary.host}/${primary.port}`));
+  await page.getByRole('button', { name: /^More/ }).click();
+  const action = dialog.locator('details', { hasText: `Change the site to ${nameOf(standby)}` });
+  await action.locator('summary').click();
+  await action.getByLabel('to confirm').fill(await action.locator('code').innerText());
+  await action.getByRole('button', { name: 'Change the site' }).click();
+  await page.locator('.outcome').getByText(`${nameOf(standby)} takes writes`).waitFor();
+}
+
 beforeAll(async () => {
   browser = await launch();
   page = await browser.newPage({ viewport: { width: 1440, height: 1000 } });
@@ -39,7 +50,7 @@ afterAll(async () => {
   await orchestrator.stop().finally(sandbox.end);
 }, 60_000);
 
-test('a cluster becomes a standby, is promoted, and is then fed', async () => {
+test('a cluster becomes a standby, takes the writes and returns them, is promoted, and is then fed', async () => {
   const [source, master] = sandbox.servers as [Server, Server];
   const hasChannel = (): boolean => execute(sandbox, 'SHOW ALL SLAVES STATUS', master).includes('outside');
   execute(sandbox, 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL gtid_domain_id = 7', master);
@@ -57,7 +68,12 @@ test('a cluster becomes a standby, is promoted, and is then fed', async () => {
   await until('the source is discovered', () => orchestrator.ask(`discover/${source.host}/${source.port}`));
   await page.goto(orchestrator.url(`/web/cluster/instance/${source.host}/${source.port}`));
   await page.getByText(`${nameOf(master)}, 0 s behind`).waitFor();
-  execute(sandbox, 'SET GLOBAL read_only = ON', source);
+  const isReadOnly = (): string[] => [source, master].map((server) => execute(sandbox, 'SELECT @@read_only', server));
+  await changeSite(source, master);
+  expect(isReadOnly()).toEqual(['1', '0']);
+  await changeSite(master, source);
+  expect(isReadOnly()).toEqual(['0', '1']);
+  await carryOut(source, 'Make the cluster a standby', { source: master, confirmation: nameOf(source) });
   await carryOut(master, 'Promote the standby', { confirmation: nameOf(master) });
   expect([hasChannel(), execute(sandbox, 'SELECT @@read_only', master)]).toEqual([false, '0']);
 
