@@ -48,9 +48,6 @@ void Faults::start(Host host) {
 }
 
 void Faults::advance() {
-  for (auto& server : world_.servers) {  // replicas that do not flush are not simulated
-    if (server.process && server.channel) server.process->settings.flush_log_at_commit = 1;
-  }
   for (auto at = starting_.begin(); at != starting_.end();) {
     const auto [host, ready_at] = *at++;
     if (world_.now < ready_at) continue;
@@ -178,9 +175,14 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     judge_.note_relay_log_deletion();
     execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
   } else if (verb == "relax-flush") {
-    if (!is_running || !own.is_writable()) return true;
+    if (!is_running) return true;
     judge_.note_relaxed_flush(server);
     execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
+  } else if (verb == "write-on-replica") {
+    if (!is_running || !own.channel || server == judge_.writer() || judge_.is_changing()) return true;
+    const auto transaction = world_.next_transaction(server);
+    judge_.note_write_on_replica(transaction);
+    world_.commit(server, transaction, WaitingCommit::Owner::server);
   } else if (verb == "stop-applier") {
     // MariaDB deletes the relay log if this comes between the detector's STOP and START of the receiver.
     if (is_running && world_.is_mariadb() && own.channel && !world_.reaches(server, own.channel->source))

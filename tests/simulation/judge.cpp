@@ -86,7 +86,8 @@ void Judge::advance() {
   if (group_.leading_voter() != nullptr) led_at_ = world_.now;
   if (!is_writer_working()) disturbed_at_ = world_.now;
   for (auto& each : exceptions_) {  // a crash deletes the evidence
-    if (!world_.servers[each.writer].process) each.noticed_at = watched_time_ + time_to_notice;
+    if (!world_.servers[each.writer].process || (each.writer != writer_ && !is_readable(each.writer)))
+      each.noticed_at = watched_time_ + time_to_notice;
   }
   // A fence releases the waiting commits, and a ping cannot tell whether their clients were still there.
   const auto bypassed = master.process ? master.process->bypassed_commits : 0;
@@ -105,7 +106,8 @@ void Judge::advance() {
     committing_time_ += World::step;
   // One whose rows are lost already still explains the verdict, also if its writer is the master again.
   std::erase_if(exceptions_, [&](const Exception& each) {
-    return each.writer == writer_ && each.noticed_at < watched_time_ && (each.rows & ~master.rows).none();
+    const bool is_read = each.is_only_for_writer && !lacks_unflushed_rows(each.writer);
+    return (each.writer == writer_ || is_read) && each.noticed_at < watched_time_ && (each.rows & ~master.rows).none();
   });
 }
 

@@ -32,6 +32,7 @@ class Judge {
   void note_bypass(Host server);
   void note_shutdown(Host server);
   void note_relaxed_flush(Host server);
+  void note_write_on_replica(const Transaction& transaction) { written_on_replicas_.set(transaction.row); }
   void note_relay_log_deletion();
   void note_opening_by_sql(Host server);
   void note_promotion_by_sql(Host server);
@@ -145,6 +146,7 @@ class Judge {
   std::vector<Commit> commits_;
   Time committed_at_{};  // last, and by no old master under a documented limit
   Rows acknowledged_;
+  Rows written_on_replicas_;
   Rows known_;                     // the part of them that a leader has seen for some seconds
   std::size_t known_commits_ = 0;  // of commits_
   Rows inherited_;                 // by the writer; only its predecessor could tell which of them it has acknowledged

@@ -57,7 +57,7 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const auto& channel = server.channel;
     const bool is_attached = channel && !channel->source_name.starts_with("//") && follows_writer(channel->source);
     // No GTID shows a row that a rewind has undone elsewhere, once its GTID has been issued again.
-    if (is_attached && (server.rows & ~world_.servers[writer_].rows & ~world_.undone).any() &&
+    if (is_attached && (server.rows & ~world_.servers[writer_].rows & ~world_.undone & ~written_on_replicas_).any() &&
         (server.is_connected() || moved_to_[host] == channel->source))
       report_("diverged-replica", name_of(host) + " replicates with rows that its master lacks");
     const auto member = std::ranges::find(status->members, key_of(host), &MemberStatus::key);
@@ -65,6 +65,8 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const bool is_sound = follows_writer(host) && !has_other_rows(server, world_.servers[writer_]);
     if (is_sound && member != status->members.end() && has(member->problem, "GTIDs that the rebuild of")) {
       report_("exception:unexamined-member", name_of(host) + " has the master's rows, which nothing proves");
+    } else if (is_sound && server.has_crashed_unflushed && !is_ok) {
+      report_("exception:unexamined-member", name_of(host) + " has lost no row in its crash, which nothing proves");
     } else if (is_ok != is_sound && !is_held(host)) {
       report_("false-status", fmt::format("{} is {}shown as ok{}", name_of(host), is_ok ? "" : "not ",
                                           member == status->members.end() ? "" : ": " + member->problem));

@@ -44,11 +44,10 @@ void Judge::note_end_of_nodes() {
     exceptions_.push_back(last_release_->second);
 }
 
-// Without a declared durability, the leader does not read that setting.
 void Judge::note_relaxed_flush(Host server) {
   exceptions_.push_back({.name = "unseen-relaxed-flush",
                          .writer = server,
-                         .noticed_at = is_undeclared() ? Time::max() : watched_time_ + 3s,
+                         .noticed_at = watched_time_ + 3s,
                          .process = world_.servers[server].process->started,
                          .is_only_for_writer = true});
 }
@@ -107,10 +106,13 @@ void Judge::give_up_unreachable_commits(Host successor) {
 
 // The run goes on after a loss by a documented limit, without the lost rows.
 void Judge::check_rows(Host server) {
+  if ((written_on_replicas_ & world_.servers[server].rows).any())
+    report_("changed-successor", name_of(server) + " commits with a row that was written on a replica");
   const auto missing = acknowledged_ & ~world_.servers[server].rows;
   if (missing.none()) return;
   const auto details = fmt::format("{} commits without {} acknowledged rows", name_of(server), missing.count());
-  auto unexcused = missing;
+  auto unexcused = lacks_unflushed_rows(server) ? Rows() : missing;
+  if (unexcused.none()) report_("exception:unseen-relaxed-flush", details);
   for (const auto& each : exceptions_) {
     if ((each.is_only_for_writer && each.writer != server) || (unexcused & each.rows).none()) continue;
     unexcused &= ~each.rows;

@@ -209,7 +209,7 @@ class Control {
 
   // Errors of all that follow: not_found.
   Pending<void> forget(Key instance);
-  // Health stops reporting the errant transactions that the replica has now.
+  // Ends the doubt about the server's data, and accepts the errant transactions that it has now.
   Pending<void> acknowledge_errant(Key replica, std::string_view comment);
   // The duration must be positive.
   Pending<void> begin_downtime(Key instance, std::string_view owner, std::string_view reason,

@@ -29,8 +29,7 @@ class Operations {
   // Likewise.
   virtual boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
       topology::supervisor::DrainRequest request) = 0;
-  virtual boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
-      topology::InstanceKey replica) = 0;
+  virtual boost::asio::awaitable<topology::Result<std::string>> acknowledge_errant(topology::InstanceKey replica) = 0;
   virtual boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey server,
                                                                     topology::InstanceKey master) = 0;
   [[nodiscard]] virtual std::optional<topology::ClusterId> cluster_joined_by(

@@ -177,6 +177,8 @@ class HealthAssessment {
         if (!is_listed(point)) {
           add(Aspect::fencing, Level::critical, point);
         }
+      } else if (point.kind == Point::Kind::data_in_doubt) {
+        add(Aspect::durability, Level::warning, point);
       } else if (point.kind == Point::Kind::undeclared) {
         add(Aspect::durability, Level::notice, point);
       } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {

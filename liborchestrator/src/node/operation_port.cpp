@@ -61,7 +61,7 @@ boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> Lead
   co_return result;
 }
 
-boost::asio::awaitable<topology::Result<topology::TransactionSet>> LeaderOperations::acknowledge_errant(
+boost::asio::awaitable<topology::Result<std::string>> LeaderOperations::acknowledge_errant(
     topology::InstanceKey replica) {
   const auto services = leader_services_();
   if (!services) {

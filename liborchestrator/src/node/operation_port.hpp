@@ -16,8 +16,7 @@ class LeaderOperations final : public api::Operations {
   boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) override;
   boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
       topology::supervisor::DrainRequest request) override;
-  boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
-      topology::InstanceKey replica) override;
+  boost::asio::awaitable<topology::Result<std::string>> acknowledge_errant(topology::InstanceKey replica) override;
   boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey server,
                                                             topology::InstanceKey master) override;
   [[nodiscard]] std::optional<topology::ClusterId> cluster_joined_by(

@@ -370,11 +370,12 @@ std::string describe_option_lines(const SettingsPlan& plan, const InstanceKey& s
                           restart);
   for (const auto& line : lines) {
     const auto variable = line.name.substr(line.name.starts_with(loose_prefix) ? loose_prefix.size() : 0);
-    const auto* const note =
-        line.effect == ServerSetting::Effect::at_restart    ? "  # needs a restart"
-        : plan.set_at_runtime.at(server).contains(variable) ? "  # unless the file has it; SET GLOBAL hides that"
-        : variable == "binlog_format" || variable == "binlog_row_image" ? "  # optional; rewinds need it"
-                                                                        : "";
+    const auto* const note = line.effect == ServerSetting::Effect::at_restart ? "  # needs a restart"
+                             : plan.set_at_runtime.at(server).contains(variable)
+                                 ? "  # unless the file has it; SET GLOBAL hides that"
+                             : variable == "binlog_format" || variable == "binlog_row_image"
+                                 ? "  # optional; rewinds need it from the next start"
+                                 : "";
     text += fmt::format("  {}={}{}\n", line.name, line.value, note);
   }
   return lines.empty() ? "" : text;

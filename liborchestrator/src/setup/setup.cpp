@@ -190,6 +190,13 @@ class ProtectCluster final : public Plan::Work {
         server != cluster.servers().end()) {
       return failure("{} has binlog_storage_engine=innodb, which is not supported", server->key.to_string());
     }
+    if (const auto server = std::ranges::find_if(cluster.servers(), &topology::Instance::has_recovery_role);
+        server != cluster.servers().end()) {
+      return failure(
+          "{} has init-rpl-role=SLAVE, with which a crashed master drops acknowledged commits; remove that "
+          "line from the option files, and restart the servers",
+          server->key.to_string());
+    }
     const auto found = done ? plan_enrollment(cluster, options) : done.error();
     const auto accounts = found ? plan_accounts(cluster, options, found->accounts) : found.error();
     const auto gtids = accounts ? plan_gtids(cluster, options) : accounts;

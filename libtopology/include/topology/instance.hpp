@@ -101,6 +101,15 @@ struct Instance {
   std::vector<ReplicationChannel> outside_channels{};
   // The host of each session that reads its binary log, sorted; see log_readers_of().
   std::vector<std::string> dump_hosts{};
+  // What a crash may do to its data
+  bool flushes_data = true;        // innodb_flush_log_at_trx_commit is 1, or 3 on MariaDB
+  bool syncs_binlog = true;        // sync_binlog is 1
+  bool has_recovery_role = false;  // MariaDB, init-rpl-role=SLAVE: a crash recovery rolls the last commits back
+  // Which clients it admits
+  std::uint32_t connections = 0;  // Threads_connected
+  std::uint32_t max_connections = 0;
+  bool requires_tls = false;            // require_secure_transport
+  bool lacks_semi_sync_source = false;  // MySQL: it has only the replica plugin
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

@@ -83,10 +83,10 @@ class Supervisor {
   [[nodiscard]] bool is_out_of_service(const InstanceKey& instance) const;
   // A recovery has gone on without the server, which has no place in its cluster yet.
   [[nodiscard]] bool is_lost(const InstanceKey& instance) const;
-  // Its present errant transactions, which are returned, no longer count as a problem of the member. The safety rules
-  // still see them. It also accepts DestroyedGtids that the master has issued again. Errors: the store cannot be
-  // written.
-  [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> acknowledge_errant(InstanceKey replica);
+  // Ends the doubt about the server's data: its present errant transactions become harmless, and so do a crash, a
+  // restore, and DestroyedGtids that the master has issued again. Returns the accepted GTIDs, else "the data", or "" if
+  // there was no doubt. Errors: the store cannot be written.
+  [[nodiscard]] boost::asio::awaitable<Result<std::string>> acknowledge_errant(InstanceKey replica);
   // Lists a discovered server as a joining member of the master's cluster until it replicates. Changes no server.
   // Errors: either is unknown; the server belongs to another cluster; the store cannot be written.
   [[nodiscard]] boost::asio::awaitable<Result<void>> add_member(InstanceKey server, InstanceKey master);

@@ -27,7 +27,7 @@ void count_image(Tail& tail, const TableName& table, const std::string& image, i
   }
 }
 
-void note_parent_change(ParentChanges& changes, const RowChange& change) {
+void note_parent_change(TableChanges& changes, const RowChange& change) {
   if (change.before.empty() || !change.checks_foreign_keys || change.logs_cascades) {
     return;
   }
@@ -210,15 +210,7 @@ void TailReader::add(RowChange change) {
   }
   auto& table = tail_.tables[change.table->name];
   table.column_count = change.table->columns.size();
-  table.has_new_images = table.has_new_images || !change.after.empty();
-  table.skips_checks = table.skips_checks || !change.checks_foreign_keys;
   note_parent_change(table, change);
-  const bool is_new_row = change.before.empty() || new_rows_.erase({change.table->name, change.before}) > 0;
-  if (!is_new_row) {
-    note_parent_change(table.of_older_rows, change);
-  } else if (!change.after.empty()) {
-    new_rows_.emplace(change.table->name, change.after);
-  }
   count_image(tail_, change.table->name, change.before, -1);
   count_image(tail_, change.table->name, change.after, +1);
   tail_.changes.push_back(std::move(change));

@@ -19,17 +19,11 @@ struct SharedHistory {
   [[nodiscard]] bool lacks(const Event& gtid) const;
 };
 
-// Changes that may have caused foreign key actions, which are not logged.
-struct ParentChanges {
+struct TableChanges {
+  std::size_t column_count = 0;
+  // Changes that may have caused foreign key actions, which are not logged.
   bool has_deletes = false;
   std::set<std::size_t> updated_columns{};
-};
-
-struct TableChanges : ParentChanges {
-  std::size_t column_count = 0;
-  ParentChanges of_older_rows{};  // the same without the rows that the tail has inserted
-  bool has_new_images = false;    // from an insert or an update
-  bool skips_checks = false;      // foreign_key_checks was off for a change
 };
 
 struct Tail {
@@ -79,9 +73,8 @@ class TailReader {
   std::size_t room_;  // in multiples of the limits
   Decompress decompress_;
   Tail tail_;
-  TableMaps maps_;                                        // of the open transaction
-  std::map<std::uint32_t, MariadbGtid> last_shared_;      // by domain
-  std::set<std::pair<TableName, std::string>> new_rows_;  // that the tail has inserted, as they are now
+  TableMaps maps_;                                    // of the open transaction
+  std::map<std::uint32_t, MariadbGtid> last_shared_;  // by domain
   std::string refusal_;
   bool has_checksums_ = false;
   bool is_file_open_ = false;

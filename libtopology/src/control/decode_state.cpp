@@ -96,11 +96,9 @@ ServerState without_sets(const InstanceKey& key, const ServerVersion& version, c
   }
   state.event_scheduler = variables.flag("event_scheduler");
   state.semi_sync = decode_semi_sync(rows.variables, rows.status);
-  const auto lacks = [&](std::string_view name, std::string_view old_name) {
-    return state.semi_sync.available && !variables.get(name) && !variables.get(old_name);
-  };
-  state.lacks_semi_sync_source = lacks("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
-  state.lacks_semi_sync_replica = lacks("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled");
+  state.lacks_semi_sync_source = server.lacks_semi_sync_source;
+  state.lacks_semi_sync_replica = state.semi_sync.available && !variables.get("rpl_semi_sync_replica_enabled") &&
+                                  !variables.get("rpl_semi_sync_slave_enabled");
   state.offline_mode = server.offline_mode;
   state.transaction_read_only = server.transaction_read_only;
   state.semi_sync_waits_without_replicas =

@@ -168,20 +168,9 @@ std::string virtual_columns_query(const binlog::TableName& name) {
 std::string foreign_key_actions_query() {
   return "SELECT CONSTRAINT_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS parent_schema, REFERENCED_TABLE_NAME AS "
          "parent_table, CONSTRAINT_SCHEMA AS child_schema, TABLE_NAME AS child_table, "
-         "UNIQUE_CONSTRAINT_NAME <=> 'PRIMARY' AS uses_primary_key, "
          "DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION') AS acts_on_delete, "
          "UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') AS acts_on_update "
          "FROM information_schema.REFERENTIAL_CONSTRAINTS HAVING acts_on_delete OR acts_on_update";
-}
-
-std::string whole_key_query(const Row& foreign_key) {
-  return format(
-      "SELECT (SELECT COUNT(*) FROM information_schema.KEY_COLUMN_USAGE WHERE {} AND CONSTRAINT_NAME = 'PRIMARY') = "
-      "COUNT(*) AS is_whole FROM information_schema.KEY_COLUMN_USAGE WHERE {} AND CONSTRAINT_NAME = {} "
-      "AND REFERENCED_COLUMN_NAME IS NOT NULL",
-      table_condition(foreign_key.text("parent_schema"), foreign_key.text("parent_table")),
-      table_condition(foreign_key.text("child_schema"), foreign_key.text("child_table")),
-      mysql::quoted(foreign_key.text("name")));
 }
 
 std::string referenced_columns_query(const Row& foreign_key) {

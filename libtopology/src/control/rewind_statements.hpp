@@ -32,10 +32,8 @@ namespace topology::mysql {
 // The `place`, from 0, of each virtual column that is in no index, with the table's column_count.
 [[nodiscard]] std::string virtual_columns_query(const binlog::TableName& name);
 // The foreign keys of all schemas that change child rows: name, parent_schema, parent_table, child_schema, child_table,
-// uses_primary_key, acts_on_delete and acts_on_update.
+// acts_on_delete and acts_on_update.
 [[nodiscard]] std::string foreign_key_actions_query();
-// For a row of that query, one row: is_whole says that the key has as many columns as the parent's primary key.
-[[nodiscard]] std::string whole_key_query(const Row& foreign_key);
 // For a row of that query, the `place` of each referenced column in the parent, from 0; NULL if it is not found.
 [[nodiscard]] std::string referenced_columns_query(const Row& foreign_key);
 

@@ -124,8 +124,8 @@ ProblemWords words_of(Kind kind) noexcept {
       return {"login-refused", "A server [accepts no new login](limits.md#replicas-that-accept-no-login).",
               "Check the account, the connection limits and the firewall."};
     case Kind::errant:
-      return {"errant", "A replica has errant transactions, which its promotion would spread.",
-              "Compare the data, and `rebuild` the replica if it differs."};
+      return {"errant", "A replica has errant transactions, so its [data is in doubt](data-in-doubt.md).",
+              "Compare the data, then `rebuild` or `ack-errant-transactions`."};
     case Kind::replication_account:
       return {"replication-account",
               "The master has no [account](operations.md#the-replication-account) with which to follow its successor.",
@@ -205,6 +205,13 @@ ProblemWords words_of(Kind kind) noexcept {
     case Kind::other_site:
       return {"other-site", "A standby or a former primary takes writes, or cannot be read after an outage.",
               "Make one of the two sites a standby with `set-source --standby`."};
+    case Kind::admission:
+      return {"admission", "The successor would refuse clients that the master admits.",
+              "Raise its `max_connections`, or give it the master's TLS settings and accounts."};
+    case Kind::data_in_doubt:
+      return {"data-in-doubt",
+              "The master's [data is in doubt](data-in-doubt.md), so no server rejoins it automatically.",
+              "Compare the data, then `ack-errant-transactions`, or replace the master."};
     case Kind::standby:
       return {"standby", "The master is read-only, and replicates from outside the cluster.",
               "If that is intended and not declared, `set-source --standby`."};

@@ -143,7 +143,8 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
          purged_gtid_set, gtid_binlog_state, channels, replicas, lag, replication_credentials_available,
          has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
          is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id, started,
-         bytes_received, outside_channels, dump_hosts] = value;
+         bytes_received, outside_channels, dump_hosts, flushes_data, syncs_binlog, has_recovery_role, connections,
+         max_connections, requires_tls, lacks_semi_sync_source] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);
@@ -184,6 +185,13 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
   visit("bytes_received", bytes_received);
   visit("outside_channels", outside_channels);
   visit("dump_hosts", dump_hosts);
+  visit("flushes_data", flushes_data);
+  visit("syncs_binlog", syncs_binlog);
+  visit("has_recovery_role", has_recovery_role);
+  visit("connections", connections);
+  visit("max_connections", max_connections);
+  visit("requires_tls", requires_tls);
+  visit("lacks_semi_sync_source", lacks_semi_sync_source);
 }
 
 void each_field(Is<ProbeWarning> auto& value, auto&& visit) {

@@ -24,7 +24,10 @@ class JournaledTerms final : public WriteTerms {
   [[nodiscard]] bool is_deposed(const InstanceKey& /*server*/) const override { return false; }
   [[nodiscard]] bool is_guarded(const InstanceKey& /*server*/) const override { return false; }
   [[nodiscard]] bool may_enlist(const InstanceKey& /*replica*/) const override { return false; }
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(
+  [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& /*server*/) const override {
+    return std::nullopt;
+  }
+  [[nodiscard]] std::optional<recovery::UnflushedProcess> unflushed_process(
       const InstanceKey& /*server*/) const override {
     return std::nullopt;
   }

@@ -6,6 +6,7 @@
 #include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 namespace {
@@ -24,24 +25,59 @@ boost::asio::awaitable<Result<recovery::DataMark>> read_present_mark(const Opera
   co_return mark;
 }
 
-boost::asio::awaitable<std::string> describe_restore(Operation& operation, Server& server) {
-  const auto last = last_data_mark(operation, server);
-  if (!last || has_run_since_it_was_master(operation, server)) {
-    co_return std::string();
+// A shutdown ends a file with a Stop event, and a rotation with a Rotate event that names the next file (tried on
+// MariaDB 10.11 and MySQL 8.4). The size of a file that MySQL has encrypted includes a header.
+boost::asio::awaitable<Result<bool>> is_closed(mysql::ServerControl& server, BinlogCoordinates end,
+                                               std::string next_file, std::chrono::milliseconds timeout) {
+  constexpr std::uint64_t encryption_header = 512;
+  const std::array<std::uint64_t, 4> trailers{binlog::checksum_bytes, 0, binlog::checksum_bytes + encryption_header,
+                                              encryption_header};
+  const std::array<std::uint64_t, 2> bodies{sizeof(std::uint64_t) + next_file.size(), 0};
+  for (const auto trailer : trailers) {
+    for (const auto body : bodies) {
+      const auto length = binlog::header_bytes + body + trailer;
+      const mysql::LogRange range{{end.file, end.position - std::min(end.position, length)}, "", 1};
+      const auto deadline = Clock::now() + timeout;
+      const auto last = co_await server.read_log_events(range, deadline);
+      if (!last &&
+          (!server.is_alive() || last.error().code == Errc::access_denied || last.error().code == Errc::timeout)) {
+        co_return last.error();
+      }
+      if (last && !last->empty() && last->front().type == (body == 0 ? "Stop" : "Rotate")) {
+        co_return true;
+      }
+    }
   }
-  auto now = co_await read_present_mark(operation, server);
-  if (!now) {
-    co_return format("has restarted, and its data cannot be checked ({})", text_of(now.error()));
-  }
-  now->process = server.state.started;
-  const auto change = recovery::describe_replaced_data(server.state, *last, *now);
-  co_return change.empty() ? change
-                           : format("seems to be restored from a backup beside its old binary logs: {}", change);
+  co_return false;
 }
 
-// Whether the binary log file with the server's last transaction ends with this event; false after an error. Each start
-// begins a new file. The event is not found in an encrypted file, or without checksums.
-boost::asio::awaitable<bool> ends_with_event(Server& server, std::string_view type, std::uint64_t bytes) {
+// Since the file began. Each start begins a new one.
+boost::asio::awaitable<Result<bool>> has_crashed(mysql::ServerControl& server, std::string first_file,
+                                                 std::chrono::milliseconds timeout) {
+  const std::string listing = "SHOW BINARY LOGS";
+  const auto deadline = Clock::now() + timeout;
+  const auto files = co_await server.select(listing, listing, deadline);
+  if (!files) {
+    co_return files.error();
+  }
+  for (auto next = files->size(); next-- > 1;) {
+    const auto file = files->row(next - 1);
+    const BinlogCoordinates end{std::string(file.text("Log_name")),
+                                file.number<std::uint64_t>("File_size").value_or(0)};
+    std::string next_file(files->row(next).text("Log_name"));
+    const auto closed = co_await is_closed(server, end, std::move(next_file), timeout);
+    if (!closed || !*closed || end.file == first_file) {
+      co_return closed ? Result<bool>(!*closed) : closed;
+    }
+  }
+  co_return files->size() < 2;  // nothing is left of the former process
+}
+
+}  // namespace
+
+// Each start begins a new file. The event is not found in an encrypted file, or without checksums.
+boost::asio::awaitable<bool> has_log_ending_in_commit(Server& server) {
+  constexpr std::uint64_t bytes = binlog::header_bytes + sizeof(std::uint64_t) + binlog::checksum_bytes;
   const std::string listing = "SHOW BINARY LOGS";
   const auto files = co_await server.ask(&mysql::ServerControl::select, listing, listing);
   for (auto at = files ? files->size() : 0; at-- > 0;) {
@@ -51,21 +87,10 @@ boost::asio::awaitable<bool> ends_with_event(Server& server, std::string_view ty
     if (!before || !before->united(server.state.purged).contains(recovery::logged_by(server.state)) || at == 0) {
       const mysql::LogRange end{{name, size - bytes}, "", 1};
       const auto last = co_await server.ask(&mysql::ServerControl::read_log_events, end);
-      co_return last && !last->empty() && last->front().type == type;
+      co_return last && !last->empty() && last->front().type == "Xid";
     }
   }
   co_return false;
-}
-
-// A shutdown ends the file with a Stop event (tried on MariaDB 10.11 and MySQL 8.4).
-boost::asio::awaitable<bool> was_shut_down(Server& server) {
-  return ends_with_event(server, "Stop", binlog::header_bytes + binlog::checksum_bytes);
-}
-
-}  // namespace
-
-boost::asio::awaitable<bool> has_log_ending_in_commit(Server& server) {
-  return ends_with_event(server, "Xid", binlog::header_bytes + sizeof(std::uint64_t) + binlog::checksum_bytes);
 }
 
 boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerControl& server,
@@ -110,17 +135,61 @@ boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& s
   co_return now.has_value() && now->file_written == own->file_written;
 }
 
-boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
-  const auto process = operation.terms().unflushed_process(server.key());
-  if (process && !is_same_start(*process, server.state.started)) {
-    const bool is_flushed = co_await was_shut_down(server);
-    if (!is_flushed) {
-      co_return "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack "
-                "acknowledged commits";
+boost::asio::awaitable<Result<std::optional<recovery::DataDoubt>>> examine_restart(
+    mysql::ServerControl& control, ServerState state, std::optional<recovery::UnflushedProcess> unflushed,
+    std::optional<recovery::DataMark> last_mark, std::chrono::milliseconds statement_timeout) {
+  using recovery::DataDoubt;
+  std::optional<DataDoubt> doubt;
+  if (unflushed && !is_same_start(unflushed->started, state.started)) {
+    auto crashed = Result<bool>(true);
+    if (state.log_bin) {
+      crashed = co_await has_crashed(control, unflushed->first_log, statement_timeout);
+    }
+    if (!crashed) {
+      co_return crashed.error();
+    }
+    if (*crashed) {
+      doubt = {DataDoubt::Cause::crash,
+               "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, or init-rpl-role was SLAVE, "
+               "so its rows may not match its GTIDs"};
     }
   }
-  auto restore = co_await describe_restore(operation, server);
-  co_return restore;
+  if (doubt || !last_mark || !state.version.is_mariadb() || is_same_start(last_mark->process, state.started)) {
+    co_return doubt;
+  }
+  const auto deadline = Clock::now() + statement_timeout;
+  auto now = co_await read_data_mark(control, deadline);
+  if (!now) {
+    co_return now.error();
+  }
+  now->process = state.started;
+  if (const auto change = recovery::describe_replaced_data(state, *last_mark, *now); !change.empty()) {
+    doubt = {DataDoubt::Cause::restore, "seems to be restored from a backup beside its old binary logs: " + change,
+             recovery::originating_on(state, TransactionSet(state.binlog_state))};
+  }
+  co_return doubt;
+}
+
+boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
+  const auto& terms = operation.terms();
+  if (const auto stored = terms.data_doubt(server.key());
+      stored && stored->cause == recovery::DataDoubt::Cause::crash) {
+    co_return stored->reason;
+  }
+  auto unflushed = terms.unflushed_process(server.key());
+  auto last_mark = last_data_mark(operation, server);
+  if (!unflushed && !last_mark) {
+    co_return std::string();
+  }
+  const auto turn = co_await server.take_turn();
+  auto doubt = turn ? Result<std::optional<recovery::DataDoubt>>() : turn.error();
+  if (turn) {
+    doubt = co_await examine_restart(**turn, server.state, std::move(unflushed), std::move(last_mark),
+                                     operation.options.statement_timeout);
+  }
+  co_return !doubt ? format("has restarted, and its data cannot be checked ({})", text_of(doubt.error()))
+  : *doubt         ? (*doubt)->reason
+                   : "";
 }
 
 }  // namespace topology::operations

@@ -1,8 +1,9 @@
-// Checks that a former master has kept its data through a restart.
+// Checks that a server has kept its data through a restart.
 #pragma once
 
 #include "engine/operation.hpp"
 #include "recovery/data_mark.hpp"
+#include "recovery/doubt.hpp"
 
 namespace topology::operations {
 
@@ -21,7 +22,13 @@ namespace topology::operations {
 [[nodiscard]] boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& server,
                                                          const Server& successor);
 
-// Why the tables and the binary log of a former master may disagree; "" if they do not.
+// Compares a server that may have restarted with what is on record about its former process. Errors: those of the
+// session.
+[[nodiscard]] boost::asio::awaitable<Result<std::optional<recovery::DataDoubt>>> examine_restart(
+    mysql::ServerControl& control, ServerState state, std::optional<recovery::UnflushedProcess> unflushed,
+    std::optional<recovery::DataMark> last_mark, std::chrono::milliseconds statement_timeout);
+
+// Why the tables and the binary log of the server may disagree; "" if they do not.
 [[nodiscard]] boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server);
 
 }  // namespace topology::operations

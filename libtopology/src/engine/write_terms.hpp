@@ -3,6 +3,7 @@
 
 #include "engine/operation.hpp"
 #include "recovery/data_mark.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/write_term.hpp"
 #include "topology/outside_source.hpp"
 
@@ -29,8 +30,10 @@ class WriteTerms {
   [[nodiscard]] virtual bool is_deposed(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
-  // The start of the server's process that was last seen as a master without flushing each commit.
-  [[nodiscard]] virtual std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const = 0;
+  // The last process of the server that was seen without flushing each commit, until its end has been examined.
+  [[nodiscard]] virtual std::optional<recovery::UnflushedProcess> unflushed_process(
+      const InstanceKey& server) const = 0;
+  [[nodiscard]] virtual std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& server) const = 0;
   // From the end of its time as a master.
   [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
   // It starts with super_read_only whatever its role is, so no role must be persisted there.

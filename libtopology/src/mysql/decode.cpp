@@ -114,6 +114,10 @@ class Decoder {
         instance().started = decode_start(results_.get(Part::variables), instance().uptime);
       } else if (status.row(i).text(std::size_t{0}) == "Bytes_received") {
         instance().bytes_received = status.row(i).number<std::uint64_t>("Value").value_or(0);
+      } else if (status.row(i).text(std::size_t{0}) == "Threads_connected") {
+        instance().connections = status.row(i).number<std::uint32_t>("Value").value_or(0);
+      } else if (status.row(i).text(std::size_t{0}) == "Rpl_status") {
+        instance().has_recovery_role = status.row(i).text("Value").ends_with("_SLAVE");
       }
     }
     if (const auto& position = results_.get(Part::binlog_position); !position.empty()) {

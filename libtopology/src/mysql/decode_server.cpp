@@ -64,6 +64,16 @@ Instance decode_server(const Row& variables) {
   instance.offline_mode = variables.flag("offline_mode");
   instance.transaction_read_only = variables.flag("transaction_read_only") || variables.flag("tx_read_only");
   instance.gtid_domain_id = variables.number<std::uint32_t>("gtid_domain_id").value_or(0);
+  const auto flush_mode = variables.number<std::uint32_t>("innodb_flush_log_at_trx_commit").value_or(1);
+  instance.flushes_data = flush_mode == 1 || flush_mode == 3;
+  instance.syncs_binlog = variables.number<std::uint64_t>("sync_binlog").value_or(1) == 1;
+  instance.max_connections = variables.number<std::uint32_t>("max_connections").value_or(0);
+  instance.requires_tls = variables.flag("require_secure_transport");
+  const auto has_either = [&](std::string_view name, std::string_view old_name) {
+    return variables.get(name) || variables.get(old_name);
+  };
+  instance.lacks_semi_sync_source = has_either("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled") &&
+                                    !has_either("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled");
   // MariaDB Knowledge Base, "Galera Cluster System Variables". Not every vendor has a global wsrep_on.
   const auto provider = variables.text("wsrep_provider");
   instance.is_galera_node =

@@ -150,6 +150,8 @@ constexpr std::array variable_names{
     // Role and binary log
     "read_only", "super_read_only", "log_bin", "log_slave_updates", "log_replica_updates", "binlog_format",
     "binlog_row_image", "master_info_repository", "offline_mode", "transaction_read_only", "tx_read_only",
+    // Crashes and clients
+    "innodb_flush_log_at_trx_commit", "sync_binlog", "max_connections", "require_secure_transport",
     // GTID
     "gtid_mode", "gtid_executed", "gtid_purged", "gtid_current_pos", "gtid_slave_pos", "gtid_binlog_state",
     "gtid_domain_id",
@@ -168,6 +170,8 @@ constexpr std::array variable_names{
 
 constexpr std::array status_names{"Uptime",
                                   "Bytes_received",
+                                  "Threads_connected",
+                                  "Rpl_status",
                                   "Rpl_semi_sync_master_status",
                                   "Rpl_semi_sync_master_clients",
                                   "Rpl_semi_sync_master_no_tx",

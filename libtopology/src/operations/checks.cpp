@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/ranking.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/rejoin.hpp"
+#include "topology/remedy.hpp"
 
 namespace topology::operations {
 
@@ -148,6 +150,17 @@ Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::ve
   }
   std::ranges::transform(ranked, eligible.begin(), [](const auto& each) { return each.second; });
   return eligible;
+}
+
+Result<void> check_trusted_master(const Operation& operation, const Server& master) {
+  const auto doubt = operation.terms().data_doubt(master.key());
+  // One that has stayed read-only after its crash needs a replica to take its place.
+  const bool awaits_successor =
+      doubt && master.state.read_only && doubt->cause != recovery::DataDoubt::Cause::errant_transactions;
+  return doubt && !awaits_successor
+             ? operation.refuse(Refusal::data_loss, "the master {} {}; compare the data of both, and run {}",
+                                master.key(), doubt->reason, client_command("ack-errant-transactions", master.key()))
+             : Result<void>();
 }
 
 std::vector<MariadbGtid> overtaken_errant(Operation& operation, const Server& server, const Server& master) {

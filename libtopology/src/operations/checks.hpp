@@ -21,6 +21,9 @@ namespace topology::operations {
 [[nodiscard]] Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::vector<Server*>& replicas,
                                                            const Server& master, SourceRole role);
 
+// A server that returns to its cluster may have the last copy of rows that a master in doubt lacks.
+[[nodiscard]] Result<void> check_trusted_master(const Operation& operation, const Server& master);
+
 // MariaDB: the last errant transaction of each writer that recovery::find_extra_transactions() leaves out, because the
 // master's later ones have overtaken it. It prevents no rejoin, but a rebuild destroys it.
 [[nodiscard]] std::vector<MariadbGtid> overtaken_errant(Operation& operation, const Server& server,

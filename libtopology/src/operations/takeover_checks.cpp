@@ -12,6 +12,7 @@
 #include "operations/moves.hpp"
 #include "operations/outside_channel.hpp"
 #include "operations/takeover.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 
 namespace topology::operations {
@@ -264,15 +265,18 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   const auto begun = Clock::now();
   const auto deadline = begun + std::min<std::chrono::milliseconds>(operation.options.catch_up_timeout, 3s);
   for (bool may_be_committing = true, is_shown = false; !operation.request.allows(Refusal::errant_transactions);) {
-    const auto extra = recovery::find_extra_transactions(candidate.state, master.state);
-    if (extra.empty()) {
-      // MariaDB sends no replica a transaction that later ones have overtaken, and it may be a harmless FLUSH.
-      if (const auto errant = errant_in(operation, candidate, master); !errant.empty()) {
-        operation.report.warnings.push_back(
-            format("{} has errant transactions ({}), so its data may differ from that of {}", candidate.key(), errant,
-                   master.key()));
-      }
+    auto known = master.state;
+    const auto errant = errant_in(operation, candidate, master);
+    const bool are_harmless = recovery::are_harmless(errant, described(operation, candidate));
+    if (are_harmless) {
+      known = recovery::with_transactions(std::move(known), errant);
+    }
+    auto extra = recovery::find_extra_transactions(candidate.state, known);
+    if (extra.empty() && are_harmless) {
       break;
+    }
+    if (extra.empty()) {  // MariaDB: later transactions have overtaken them
+      extra.ranges.push_back(errant.to_string());
     }
     if (!may_be_committing || Clock::now() >= deadline) {
       const auto allowed =

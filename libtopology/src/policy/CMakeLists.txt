@@ -5,10 +5,12 @@ target_sources(topology_supervisor PRIVATE
   cluster_record.cpp
   commit_watch.cpp
   contenders.cpp
+  data_doubts.cpp
   deposed_master.cpp
   deposed_rival.cpp
   destroyed_gtids.cpp
   drain_plan.cpp
+  errant_events.cpp
   failure_scope.cpp
   fleet_evidence.cpp
   holder_relay_logs.cpp
@@ -37,6 +39,7 @@ target_sources(topology_supervisor PRIVATE
   scenario.cpp
   recommendations.cpp
   recovery_history.cpp
+  readiness_admission.cpp
   readiness_data.cpp
   readiness_detection.cpp
   recovery_order.cpp

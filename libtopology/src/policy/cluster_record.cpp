@@ -20,6 +20,7 @@ BOOST_DESCRIBE_STRUCT(OutsideSource, (),
 
 namespace topology::recovery {
 BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position, has_source, table_created, file_written))
+BOOST_DESCRIBE_STRUCT(DataDoubt, (), (cause, reason, transactions))
 }  // namespace topology::recovery
 
 namespace topology::supervisor {
@@ -32,7 +33,8 @@ BOOST_DESCRIBE_STRUCT(DeposedMaster, (),
 BOOST_DESCRIBE_STRUCT(RaisedLimit, (), (configured, previous, raised))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
-                       unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining))
+                       unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining,
+                       unflushed_log, doubt))
 BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master, options))
 BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until, stopped_since))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "policy/data_doubts.hpp"
+#include "policy/readiness_admission.hpp"
 #include "policy/stream_replica.hpp"
 #include "recovery/assessment.hpp"
 #include "safety/server_ids.hpp"
@@ -23,7 +25,7 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   contender.rule = promotion_rule_of(*view.annotations, node.key(), node.instance(), view.now);
   contender.lag = node.instance()->lag;
   contender.id_conflicts = safety::id_conflicts_of(*view.topology, node.key());
-  contender.may_hold = view.note_on(node.key()).may_hold;
+  add_data_notes(contender, view);
   contender.has_new_logs = has_new_logs(node, view, settings);
   if (node.matches(settings.never_promotes)) {
     contender.veto = "PromotionIgnoreHostnameFilters matches its name";
@@ -36,6 +38,8 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
     contender.second_choice = "it is downtimed";
   } else if (view.note_on(node.key()).drain) {
     contender.second_choice = "it is drained";
+  } else if (const auto* const source = node.master ? view.topology->node(*node.master).instance() : nullptr) {
+    contender.second_choice = why_admits_no_clients(*node.instance(), *source).problem;
   }
   for (const auto index : node.replicas) {
     const auto& replica = view.topology->node(index);

@@ -8,6 +8,7 @@
 #include "policy/connection_room.hpp"
 #include "policy/deposed_master.hpp"
 #include "recovery/data_mark.hpp"
+#include "recovery/doubt.hpp"
 #include "topology/destroyed_gtids.hpp"
 #include "topology/rewind.hpp"
 #include "topology/server_state.hpp"
@@ -52,12 +53,12 @@ struct MemberNote {
   InstanceKey key{};
   ClusterId cluster{};  // in whose record it is stored
   std::optional<DrainedState> drain{};
-  TransactionSet harmless{};        // errant transactions that an operator has acknowledged
+  TransactionSet harmless{};        // see Contender::harmless
   std::uint32_t applier_error = 0;  // until the applier runs again; a change of the source clears it on the server
   std::uint32_t copies = 0;         // rebuilds that have begun since its data was last known to be complete
   std::chrono::sys_seconds rescue_worked{};  // in a rehearsal
   std::string rescue_error{};                // of the latest rehearsal
-  // The start of its process that took writes under a declared durability without flushing both logs at each commit.
+  // See UnflushedProcess. It is kept until the end of that process has been examined.
   std::optional<std::chrono::sys_seconds> unflushed_process{};
   std::optional<recovery::DataMark> data_mark{};  // of a former master, until it replicates
   std::optional<Loss> lost{};                     // until it has a place in its cluster again
@@ -66,11 +67,13 @@ struct MemberNote {
   std::optional<RaisedLimit> connection_limit{};  // until max_connections is restored
   std::vector<DestroyedGtids> may_hold{};         // until a probe shows that it lacks them
   bool is_joining = false;                        // it is being added to `cluster`, and has not replicated yet
+  std::string unflushed_log{};
+  std::optional<recovery::DataDoubt> doubt{};
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
            rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark &&
-           !lost && !deposed && !connection_limit && may_hold.empty() && !is_joining;
+           !lost && !deposed && !connection_limit && may_hold.empty() && !is_joining && !doubt;
   }
 
   void show_applier_error(ServerState& server) const {

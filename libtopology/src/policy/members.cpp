@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "policy/data_doubts.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/guests.hpp"
@@ -57,7 +58,7 @@ class MemberAssessment {
         topology_(*view.topology),
         policy_(policy),
         master_(topology_.node(topology_.writable_master(cluster).value_or(cluster.root))),
-        errant_(errant_transactions(cluster, topology_)) {}
+        errant_(errant_transactions(cluster, topology_, serving_master(topology_, cluster))) {}
 
   [[nodiscard]] MemberStatus status_of(const Node& node, bool is_old_master) const {
     const auto* const instance = node.instance();
@@ -133,6 +134,12 @@ class MemberAssessment {
     if (const auto* const destroyed = destroyed_gtids_on(node, view_); destroyed != nullptr && &node != &master_) {
       return judge_holder(node, *destroyed);
     }
+    // Errant transactions that are still there are reported with the state of its replication.
+    if (auto doubt = doubt_about(node, view_); !doubt.empty() && &node != &master_ && !has_only_errant_doubt(node)) {
+      return {State::diverged, std::move(doubt),
+              make_remedy("compare its data with the master's; if it is equal, use ",
+                          mention({"ack-errant-transactions", key}))};
+    }
     if (node.cluster == master_.cluster) {
       return judge_replication(node);
     }
@@ -146,6 +153,11 @@ class MemberAssessment {
             node.instance()->read_only ? Remedy()
                                        : make_remedy("use ", mention({"set-read-only", key}),
                                                      "; if it has left on purpose, use ", mention({"forget", key}))};
+  }
+
+  [[nodiscard]] bool has_only_errant_doubt(const Node& node) const {
+    const auto& doubt = view_.note_on(node.key()).doubt;
+    return doubt && doubt->cause == recovery::DataDoubt::Cause::errant_transactions && errant_.contains(node.key());
   }
 
   // The advisor adds the rebuild to the remedy.
@@ -183,7 +195,7 @@ class MemberAssessment {
                           mention({"reset-replica", node.key()}))};
     }
     if (const auto errant = errant_.find(node.key());
-        errant != errant_.end() && !are_acknowledged(errant->second, note)) {
+        errant != errant_.end() && (note.doubt || !are_harmless(errant->second, node, view_))) {
       return {State::diverged,
               with_rest(format("{}has errant transactions: {}", is_writable ? "is writable and " : "", errant->second)),
               remedy_for_errant(node)};
@@ -283,11 +295,6 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
     note.copies = channel->is_replicating() ? 0 : note.copies;
     note.is_joining = note.is_joining && !channel->is_replicating();
     note.rewind = note.copies == 0 ? std::nullopt : note.rewind;
-    const bool is_writer = view.record_of(cluster.id).last_writer() == node.key();  // its switchover may be undone
-    note.data_mark =
-        !is_writer && channel->is_replicating() && node.instance()->read_only ? std::nullopt : note.data_mark;
-    note.unflushed_process =
-        channel->is_replicating() && !node.is_co_master && !note.deposed ? std::nullopt : note.unflushed_process;
   }
 }
 
@@ -316,9 +323,9 @@ std::optional<DrainedState> drain_of(const InstanceKey& server, const FleetView&
   return stored || downtime == nullptr ? stored : parse_drain_reason(downtime->reason);
 }
 
-std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster, const Topology& topology) {
+std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster, const Topology& topology,
+                                                          const Node* master) {
   std::map<InstanceKey, TransactionSet> found;
-  const auto* const master = serving_master(topology, cluster);
   std::vector<const Node*> replicas;
   bool has_suspect = false;
   for (const auto index : cluster.members) {
@@ -347,10 +354,6 @@ std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster
     }
   }
   return found;
-}
-
-bool are_acknowledged(const TransactionSet& errant, const MemberNote& note) {
-  return !note.harmless.empty() && note.harmless.contains(errant);
 }
 
 std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const InstanceKey> old_masters,

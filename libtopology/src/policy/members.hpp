@@ -22,10 +22,10 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
 [[nodiscard]] std::optional<DrainedState> drain_of(const InstanceKey& server, const FleetView& view);
 [[nodiscard]] std::optional<DrainedState> parse_drain_reason(std::string_view reason);
 
-// recovery::errant_in() of each replica that has any, at any depth, by the latest probes.
+// recovery::errant_in() of each replica that has any, at any depth, by the latest probes. If `master` is null, only
+// those of MySQL are found.
 [[nodiscard]] std::map<InstanceKey, TransactionSet> errant_transactions(const Cluster& cluster,
-                                                                        const Topology& topology);
-[[nodiscard]] bool are_acknowledged(const TransactionSet& errant, const MemberNote& note);
+                                                                        const Topology& topology, const Node* master);
 
 // The remedies have no commands yet; see supervisor/health/advisor.hpp. `old_masters` are those on the fence list.
 [[nodiscard]] std::vector<MemberStatus> members_of(const Cluster& cluster, std::span<const InstanceKey> old_masters,

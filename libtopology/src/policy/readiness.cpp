@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "core/format.hpp"
+#include "policy/data_doubts.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/intent.hpp"
 #include "policy/outside_sources.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_action.hpp"
+#include "policy/readiness_admission.hpp"
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_detection.hpp"
 #include "policy/readiness_inputs.hpp"
@@ -91,6 +93,7 @@ class Assessment {
     }
     add_boundary(result_, master_, facts_.view, facts_.policy);
     add(unrecognized_writer(master_, facts_.view));
+    add(judge_master_data(master_, facts_.view));
     add_successor();
     for (const auto index : cluster_.members) {
       add_server(topology_.node(index));
@@ -279,7 +282,7 @@ class Assessment {
     std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes, ping),
                       std::back_inserter(result_.points));
     find_marker_followers(failure, choice);
-    add_errant(failure.lost, failure.replicas, choice);
+    std::ranges::move(judge_errant(failure), std::back_inserter(result_.points));
     add_locks(failure.replicas, choice);
     add_stopped_applier(failure.lost, failure.replicas, choice);
     add_successor_doubts(failure.lost, failure.replicas, choice);
@@ -298,29 +301,6 @@ class Assessment {
                                     {.role = safety::SourceRole::future_master, .former_source = master_.instance()}))
               .empty()) {
         marker_followers_.push_back(replica.instance->key);
-      }
-    }
-  }
-
-  // They only lower a rank, so a failover spreads them when no better replica is left.
-  void add_errant(const recovery::LostMaster& lost, std::span<const recovery::Contender> replicas,
-                  const Choice& choice) {
-    const auto servers = recovery::readable_among(replicas);
-    const auto history = recovery::MasterHistory::make(lost, servers);
-    for (const auto& replica : replicas) {
-      const bool is_successor = replica.state.key == choice.successor;
-      const auto errant = replica.trouble.empty() ? history->errant(replica).transactions : TransactionSet();
-      if (errant.empty()) {
-        continue;
-      }
-      if (!is_needed(replica.state.key, replicas, choice)) {
-        add(Severity::weakens, Kind::errant, replica.state.key, format("it has errant transactions: {}", errant),
-            "compare its data with the master's, and rebuild it if they differ");
-      } else {
-        add(Severity::weakens, Kind::errant, replica.state.key,
-            format("{} errant transactions, which other replicas may then apply: {}",
-                   is_successor ? "it would be promoted with" : "the successor would fetch its", errant),
-            "rebuild it, or make another replica fit for promotion");
       }
     }
   }
@@ -347,6 +327,10 @@ class Assessment {
     if (choice_.successor) {
       add(missing_witness(master_, facts_));
       add_reuse(*choice_.successor);
+      if (master_.instance() != nullptr) {
+        add(judge_admission(*facts_.view.find(*choice_.successor)->instance(), settings_of(*choice_.successor),
+                            *master_.instance(), settings_of(master_.key())));
+      }
       return;
     }
     const bool all_excluded = std::all_of(choice_.verdicts.begin(), choice_.verdicts.end(),

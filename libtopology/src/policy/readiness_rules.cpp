@@ -240,6 +240,16 @@ std::optional<Point> unflushed_master(const JudgedServer& server) {
       "SET GLOBAL innodb_flush_log_at_trx_commit = 1, GLOBAL sync_binlog = 1, and the same in its option file");
 }
 
+std::optional<Point> recovery_role(const JudgedServer& server) {
+  if (!server.instance.has_recovery_role || !server.if_unfit) {
+    return std::nullopt;
+  }
+  return point(
+      Severity::weakens, Kind::durability_setting,
+      "it has init-rpl-role=SLAVE, so as a master it drops its last commits in a crash, and then needs a rebuild",
+      "remove the line from its option file, and restart it");
+}
+
 // MDEV-33465.
 bool truncates_log_as_replica(const ServerVersion& version) {
   const auto& number = version.number;
@@ -440,6 +450,7 @@ std::vector<Point> judge_settings(const JudgedServer& server) {
                           binary_log_size,
                           crash_safety,
                           unflushed_master,
+                          recovery_role,
                           role_in_option_file,
                           replication_timers,
                           slow_receiver_stop,

@@ -22,6 +22,12 @@ Repair repair_by(operations::Request request, Activity activity, std::string pro
       .backoff = {1s, 10s}};
 }
 
+// How the server flushes says nothing about the data that it has.
+bool is_plain(MemberNote note) {
+  note.unflushed_process.reset();
+  return note.is_empty();
+}
+
 // A replica with all of the master's data and nothing else, which the server's version can read; the nearest first.
 std::optional<InstanceKey> choose_donor(const Instance& server, const ClusterState& state) {
   const auto& master = *state.view.find(state.intent.master);
@@ -29,7 +35,7 @@ std::optional<InstanceKey> choose_donor(const Instance& server, const ClusterSta
   for (const auto& member : members_of(state.cluster, {}, state.view, state.policy.analysis.view)) {
     const auto* const replica = state.view.find(member.key)->instance();
     const bool is_suitable = member.state == MemberStatus::State::ok && member.source == master.key() &&
-                             member.key != server.key && state.view.note_on(member.key).is_empty() &&
+                             member.key != server.key && is_plain(state.view.note_on(member.key)) &&
                              !is_on_server(hold_on(Activity::rebuild, member.key, state.intent)) &&
                              replica->channels.size() == 1 && replica->primary_channel()->uses_gtid() &&
                              replica->log_bin && replica->log_replica_updates &&

@@ -5,7 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
-#include "policy/destroyed_gtids.hpp"
+#include "policy/data_doubts.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/read_only_masters.hpp"
 #include "recovery/ackers.hpp"
@@ -101,7 +101,7 @@ class RoleRules {
     const bool has_priorities = !policy_.probe->of(master_.key()).queries.semi_sync_priority.empty();
     std::vector<recovery::PossibleAcker> possible;
     for (const auto* each : replicas_) {
-      const bool is_last_resort = is_set_aside(*each) || destroyed_gtids_on(*each, view_) != nullptr;
+      const bool is_last_resort = is_set_aside(*each) || !doubt_about(*each, view_).empty();
       const bool may_enlist = !record_.excludes(each->key()) && (!is_last_resort || is_essential(*each));
       if ((has_role(*each) || may_enlist) && !view_.note_on(each->key()).drain &&
           (!has_priorities || each->instance()->semi_sync.priority > 0)) {

@@ -21,6 +21,7 @@ ServerState observed_state(const Instance& instance) {
   state.channels = instance.channels;
   state.outside_channels = instance.outside_channels;
   state.semi_sync = instance.semi_sync;
+  state.lacks_semi_sync_source = instance.lacks_semi_sync_source;
   state.offline_mode = instance.offline_mode;
   state.transaction_read_only = instance.transaction_read_only;
   const auto parse = [&](const std::string& text) {

@@ -7,7 +7,7 @@
 
 #include "following.hpp"
 #include "recovery/assessment.hpp"
-#include "recovery/destroyed.hpp"
+#include "recovery/doubt.hpp"
 #include "transactions.hpp"
 
 namespace topology::recovery {
@@ -51,7 +51,7 @@ void read_sets(AssessedCandidate& candidate, const Situation& situation) {
   candidate.has = can_apply ? candidate.received : executed;
   candidate.backlog = count_missing(candidate.has, executed);
   auto errant = situation.history.errant(contender);
-  const bool is_trusted = errant.transactions.empty() && find_destroyed(contender.state, contender.may_hold) == nullptr;
+  const bool is_trusted = are_harmless(errant.transactions, contender) && doubt_about_data(contender).empty();
   candidate.serves = is_trusted ? served_by(candidate, executed, situation) : TransactionSet();
   candidate.foreign = std::move(errant.foreign);
   const auto* channel = source_channel(contender.state, lost);

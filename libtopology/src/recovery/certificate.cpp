@@ -9,6 +9,7 @@
 #include "core/ascii.hpp"
 #include "core/format.hpp"
 #include "following.hpp"
+#include "recovery/doubt.hpp"
 #include "semi_sync_proof.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
@@ -217,8 +218,12 @@ class Examination {
       return master + " could not continue its binary log from the position of " + certificate_.successor.to_string() +
              " (error 1236), so their GTIDs may not mean the same transactions";
     }
+    if (successor == nullptr) {
+      return "";
+    }
+    auto doubt = doubt_about_successor(*successor, evidence_.lost, evidence_.before);
     // A transaction that a filter has emptied keeps its GTID.
-    const auto doubt = successor == nullptr ? "" : doubt_about_filters(*successor, evidence_.lost);
+    doubt = doubt.empty() ? doubt_about_filters(*successor, evidence_.lost) : doubt;
     return doubt.empty() ? "" : certificate_.successor.to_string() + " " + doubt;
   }
 

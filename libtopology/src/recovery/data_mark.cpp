@@ -4,6 +4,7 @@
 #include "core/format.hpp"
 #include "core/outside_channels.hpp"
 #include "core/server_start.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::recovery {
 namespace {
@@ -36,10 +37,13 @@ std::string compare_contents(const ServerState& server, const DataMark& last, co
 
 std::string describe_replaced_data(const ServerState& server, const DataMark& last, const DataMark& now) {
   const bool was_attached = has_channels(server) && !last.has_source;
-  if (is_same_start(last.process, now.process) || server.binlog_state.empty() || was_attached) {
+  // Once it replicates, only its own transactions show that the binary logs are the old ones.
+  if (is_same_start(last.process, now.process) || server.binlog_state.empty() ||
+      (was_attached && originating_on(server, TransactionSet(server.binlog_state)).empty())) {
     return "";
   }
   return has_copied_files(last, now) ? "its data files have been replaced by copies"
+         : was_attached              ? ""
                                      : compare_contents(server, last, now);
 }
 

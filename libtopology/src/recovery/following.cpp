@@ -21,9 +21,8 @@ Flavour vendor(const ServerVersion& version) {
   return version.flavour == Flavour::percona ? Flavour::mysql : version.flavour;
 }
 
-int format_rank(const Contender& server) {
-  const std::string_view format = server.instance == nullptr ? "" : std::string_view(server.instance->binlog_format);
-  return format == "STATEMENT" ? 1 : format == "MIXED" ? 2 : format == "ROW" ? 3 : 0;
+std::string_view format_of(const Contender& server) {
+  return server.instance == nullptr ? "" : std::string_view(server.instance->binlog_format);
 }
 
 // A MariaDB source accepts a replica's position in a domain if its binary log has that server's transaction, if it
@@ -65,10 +64,11 @@ bool can_read_version(const ServerVersion& replica, const ServerVersion& source)
          std::tie(source.number.major, source.number.minor) <= std::tie(replica.number.major, replica.number.minor);
 }
 
+// With MIXED, a replica logs each event as it came. With STATEMENT, MySQL stops at a row event with error 1666 (MySQL
+// Reference Manual, "Setting The Binary Log Format").
 bool can_log_format(const Contender& replica, const Contender& source) {
   const bool logs = replica.state.log_bin && replica.state.log_replica_updates;
-  const auto own = format_rank(replica);
-  return !logs || own == 0 || format_rank(source) <= own;
+  return !logs || format_of(replica) != "STATEMENT" || (format_of(source) != "MIXED" && format_of(source) != "ROW");
 }
 
 std::string find_gap_in_log(const ServerState& source, const TransactionSet& position) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "following.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/durability_proof.hpp"
 #include "safety/rules.hpp"
 #include "topology/instance.hpp"
@@ -61,6 +62,13 @@ std::string has_errant_transactions(const Contender& contender, const Situation&
   }
   const auto amount = errant.count == 0 ? "transactions" : count_of(errant.count, "transaction");
   return "has " + amount + " that " + situation.lost.key.to_string() + " never had: " + brief(errant.transactions);
+}
+
+// A server that an operator has put in the master's place writes as the master.
+std::string has_changed_rows(const Contender& contender, const Situation& situation) {
+  return contender.is_made_writable() || are_harmless(situation.history.errant(contender).transactions, contender)
+             ? ""
+             : has_errant_transactions(contender, situation);
 }
 
 // What waits in its relay log may be the only copy, and a promotion deletes it.
@@ -148,8 +156,9 @@ std::string is_second_choice(const Contender& contender, const Situation& situat
 }
 
 // The vetoes that only a failover has, because its master cannot be asked.
-constexpr std::array<std::pair<Rule, Refusal>, 5> failover_vetoes{{
+constexpr std::array<std::pair<Rule, Refusal>, 6> failover_vetoes{{
     {has_no_transactions, Refusal::precondition},
+    {has_changed_rows, Refusal::data_loss},
     {applier_is_behind, Refusal::applier_behind},
     {cannot_apply, Refusal::data_loss},
     {lags, Refusal::lag},

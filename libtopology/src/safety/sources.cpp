@@ -3,7 +3,7 @@
 #include <set>
 
 #include "core/format.hpp"
-#include "recovery/destroyed.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -122,7 +122,8 @@ void add_foreign_history(const Contender& replica, const Contender& source, cons
     }
     history.add(master);
   }
-  if (const auto foreign = history.foreign_in(source.state, *facts.position); !foreign.empty()) {
+  if (const auto foreign = history.foreign_in(source.state, *facts.position);
+      !recovery::are_harmless(foreign, source)) {
     found.push_back({Refusal::errant_transactions,
                      format("would apply errant transactions of {}: {}", source.state.key, recovery::brief(foreign))});
   }
@@ -150,16 +151,11 @@ void add_incompatibilities(const Contender& replica, const Contender& source, co
   if (replica.instance != nullptr && replica.instance->group.member_role == "SECONDARY") {
     found.push_back({Refusal::precondition, "is a secondary of a replication group"});
   }
-  const bool is_same_format = facts.former_source != nullptr && source.instance != nullptr &&
-                              facts.former_source->key != own.key &&
-                              facts.former_source->binlog_format == source.instance->binlog_format;
-  if (!can_log_format(replica, source) && !(is_same_format && replica.instance->binlog_format == "MIXED")) {
-    // MySQL stops with error 1666 at a row event that it would have to log as a statement; MariaDB logs it as it came.
-    const auto& logs = replica.instance->binlog_format;
-    found.push_back(
-        {Refusal::binlog_format,
-         format("its binlog_format is {}, that of {} is {}", logs, other.key, source.instance->binlog_format),
-         !own.version.is_mariadb() && logs == "STATEMENT" ? Weight::veto : Weight::risk});
+  if (!can_log_format(replica, source)) {
+    found.push_back({Refusal::binlog_format,
+                     format("its binlog_format is {}, that of {} is {}", replica.instance->binlog_format, other.key,
+                            source.instance->binlog_format),
+                     own.version.is_mariadb() ? Weight::risk : Weight::veto});
   }
 }
 
@@ -314,9 +310,10 @@ Objections may_replicate(const Contender& replica, const Contender& source, cons
   if (source.state.offline_mode) {
     found.push_back({Refusal::locked, format("offline_mode is on on {}", source.state.key), Weight::risk});
   }
-  if (const auto* const destroyed = recovery::find_destroyed(source.state, source.may_hold)) {
-    found.push_back({Refusal::errant_transactions, format("{} {}", source.state.key, recovery::describe(*destroyed)),
-                     Weight::risk});
+  // The replicas of a master have no other source, and may_succeed() asks about a future one.
+  if (const auto doubt = recovery::doubt_about_data(source); !doubt.empty() && facts.role == SourceRole::as_it_is &&
+                                                             source.state.read_only && !source.state.channels.empty()) {
+    found.push_back({Refusal::data_loss, format("{} {}", source.state.key, doubt)});
   }
   if (!facts.position) {
     return found;

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "core/format.hpp"
-#include "recovery/destroyed.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -34,6 +34,29 @@ void add_forbidden_places(const Contender& server, const Vacancy& vacancy, Objec
   }
 }
 
+// Its rows, or those of its replicas, would differ from the master's.
+void add_other_data(const Contender& server, const Vacancy& vacancy, Objections& found) {
+  if (auto doubt = recovery::doubt_about_data(server); !doubt.empty()) {
+    found.push_back({Refusal::data_loss, std::move(doubt)});
+  }
+  if (const auto filters = own_binlog_filters(server, vacancy.master); !filters.empty()) {
+    found.push_back({Refusal::binlog_filters, "would not log all writes: it has " + filters});
+  }
+  const auto* const own = source_channel(server.state, vacancy.master);
+  const auto sources = std::ranges::count_if(server.state.channels, [&](const ReplicationChannel& channel) {
+    // A recovery may have stopped the receiver itself, and with semi-sync that makes the other receivers fail.
+    const bool is_in_use =
+        is_started(channel.io_thread) || (channel.last_io_errno != 0 && is_started(channel.sql_thread));
+    return channel.source.is_valid() && (&channel == own || is_in_use);
+  });
+  const auto channels =
+      std::ranges::count_if(server.state.channels, &InstanceKey::is_valid, &ReplicationChannel::source);
+  if (sources > 1 || (channels > 1 && !vacancy.replicas.empty())) {
+    found.push_back({Refusal::outside_channel, format("replicates from {} sources", channels),
+                     sources > 1 ? Weight::veto : Weight::risk});
+  }
+}
+
 // The worst first.
 void add_risks(const Contender& server, const Vacancy& vacancy, Objections& found) {
   const auto add = [&](Refusal refusal, std::string reason) {
@@ -41,18 +64,6 @@ void add_risks(const Contender& server, const Vacancy& vacancy, Objections& foun
   };
   const auto& state = server.state;
   const auto* const own = source_channel(state, vacancy.master);
-  if (const auto filters = own_binlog_filters(server, vacancy.master); !filters.empty()) {
-    add(Refusal::binlog_filters, "would not log all writes: it has " + filters);
-  }
-  const auto sources = std::ranges::count_if(state.channels, [&](const ReplicationChannel& channel) {
-    // A recovery may have stopped the receiver itself, and with semi-sync that makes the other receivers fail.
-    const bool is_in_use =
-        is_started(channel.io_thread) || (channel.last_io_errno != 0 && is_started(channel.sql_thread));
-    return channel.source.is_valid() && (&channel == own || !vacancy.replicas.empty() || is_in_use);
-  });
-  if (sources > 1) {
-    add(Refusal::outside_channel, format("replicates from {} sources", sources));
-  }
   if (state.offline_mode) {
     add(Refusal::locked, "offline_mode is on, so clients and replicas could not connect");
   }
@@ -112,9 +123,7 @@ Objections may_succeed(const Contender& server, const Vacancy& vacancy, const st
                                       : "")});
   }
   add_forbidden_places(server, vacancy, found);
-  if (const auto* const destroyed = recovery::find_destroyed(server.state, server.may_hold)) {
-    found.push_back({Refusal::errant_transactions, recovery::describe(*destroyed)});
-  }
+  add_other_data(server, vacancy, found);
   if (!errant.empty()) {
     found.push_back({Refusal::errant_transactions, errant, Weight::risk});
   }

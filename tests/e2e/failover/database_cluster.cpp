@@ -21,9 +21,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// The log is written at each commit, though not synced: what a client was told survives the process.
-constexpr const char* keep_commits = "innodb-flush-log-at-trx-commit=2";
-
 // Of the variables that make a server wait for others.
 std::string semi_sync_master(sandbox::Flavour flavour) {
   return flavour == sandbox::Flavour::mysql ? "rpl_semi_sync_source" : "rpl_semi_sync_master";
@@ -42,7 +39,6 @@ std::vector<std::string> settings_of_role(const ClusterPlan& plan, Role role) {
 
 std::vector<std::string> settings_of(const ClusterPlan& plan, bool is_master) {
   auto settings = plan.settings;
-  settings.insert(settings.begin(), keep_commits);
   if (plan.semi_sync == sandbox::SemiSync::on) {
     const bool is_mysql = plan.flavour == sandbox::Flavour::mysql;
     if (is_mysql) settings.emplace_back("plugin-load-add=semisync_source.so;semisync_replica.so");

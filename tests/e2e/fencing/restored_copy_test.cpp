@@ -153,6 +153,26 @@ TEST_CASE("file times tell a backup of the master's last moments from a crash") 
   CHECK(shop.is_refused(0) == is_restored);
 }
 
+TEST_CASE("a restored old master that SQL has attached beside its old logs is in doubt") {
+  Shop shop;
+  shop[0].execute("GRANT SHOW VIEW ON mysql.help_category TO recovery");
+  shop.await_inspection(0);
+  shop.back_up(0, 0);
+  shop[0].execute("UPDATE app.balance SET amount = amount + 10");
+  for (const std::size_t each : {1U, 2U}) REQUIRE(shop.catches_up(each, 0));
+  shop.crash(0);
+  shop.server().kill();
+  shop.restore(0);
+  const auto account = sandbox::replication_account();
+  shop[0].execute("CHANGE MASTER TO MASTER_HOST = '" + shop[1].host() +
+                  "', MASTER_PORT = " + std::to_string(shop[1].port()) + ", MASTER_USER = '" + account.name +
+                  "', MASTER_PASSWORD = '" + account.password + "', MASTER_USE_GTID = current_pos");
+  shop[0].execute("START SLAVE");
+  shop.server().start();
+  CHECK(support::wait_until(
+      [&] { return e2e::contains(shop.server().client({"status"}).output, "seems to be restored"); }, 30s, 100ms));
+}
+
 TEST_CASE("a restored master is recognized although the leader has failed with it") {
   Shop shop;
   shop[0].execute("GRANT SHOW VIEW ON mysql.help_category TO recovery");

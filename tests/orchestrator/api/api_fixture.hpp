@@ -241,9 +241,8 @@ class NoOperations : public orchestrator::api::Operations {
       topology::supervisor::DrainRequest) override {
     co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");
   }
-  boost::asio::awaitable<topology::Result<topology::TransactionSet>> acknowledge_errant(
-      topology::InstanceKey) override {
-    co_return topology::TransactionSet();
+  boost::asio::awaitable<topology::Result<std::string>> acknowledge_errant(topology::InstanceKey) override {
+    co_return std::string();
   }
   boost::asio::awaitable<topology::Result<void>> add_member(topology::InstanceKey, topology::InstanceKey) override {
     co_return topology::make_error(topology::Errc::unsupported, "this server keeps no members");

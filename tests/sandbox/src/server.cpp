@@ -20,7 +20,7 @@ unsigned next_server_id() {
   return ++last;
 }
 
-// Little memory, no waiting for disks (a sandbox outlives no power failure), and a binary log fit for failover.
+// Little memory, data that a crash leaves beyond doubt, and a binary log fit for failover.
 constexpr const char* common_settings = R"(
 skip-name-resolve
 max-connections=100
@@ -28,9 +28,9 @@ table-open-cache=100
 key-buffer-size=64K
 innodb-buffer-pool-size=8M
 innodb-log-buffer-size=1M
-innodb-flush-log-at-trx-commit=0
+innodb-flush-log-at-trx-commit=1
 innodb-autoextend-increment=1
-sync-binlog=0
+sync-binlog=1
 log-bin=binlog
 log-slave-updates=ON
 binlog-format=ROW

@@ -146,7 +146,7 @@ Reply last_log_event(const Call& call) {
   const auto file = named_file(call);
   const auto size = size_of(call.server, file);
   const auto length = size - static_cast<std::size_t>(leading_number(after(call.text, " FROM ")));
-  if (length != stop_event_bytes && length != commit_event_bytes) throw NotSimulated(std::string(call.text));
+  if (length != stop_event_bytes && length != commit_event_bytes) return {.error = 1220};
   const bool is_stopped = call.server.stopped_files.contains(file);
   if (is_stopped != (length == stop_event_bytes) || (!is_stopped && transactions_in(call.server, file) == 0))
     return {.error = 1220};
@@ -287,6 +287,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT CURRENT_USER()", "", [](const Call&) { return one_value("orchestrator@%"); }},
     {"SELECT ", " AS PERSISTED", read_only_origin},
     {"SELECT ", "FROM mysql.slave_master_info", table_denied},
+    {"SELECT ", "FROM mysql.user", table_denied},
     {"SELECT * FROM performance_schema.replication_", "_configuration", no_rows},  // no channel has options
     {"SELECT ", "FROM performance_schema.replication_", table_denied},
     {"SELECT ", "FROM performance_schema.metadata_locks", table_denied},

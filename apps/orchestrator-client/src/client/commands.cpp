@@ -124,7 +124,7 @@ constexpr std::array table{
   Command{"audit-recovery-steps", recovery, Effect::reads, "v3/recoveries/{uid}/steps", Output::recovery_steps, "", "Show the steps of a recovery, also while it runs"},
   Command{"ack-all-recoveries", recovery, Effect::changes, "ack-all-recoveries?comment={reason}", Output::details_line, "", "Acknowledge all recoveries, so that they no longer block the next automatic one"},
   Command{"ack-cluster-recoveries", recovery, Effect::changes, "ack-recovery/cluster/{cluster}?comment={reason}", Output::details_line, "", "Acknowledge the recoveries of a cluster"},
-  Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "Declare the present errant transactions of a replica harmless, which ends the warning"},
+  Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "Accept a server's data after errant transactions, a crash or a restore, so that it can be promoted"},
   Command{"switch-site", recovery, Effect::recovers, "switch-site/{cluster}/{to}{?recovery}", Output::steps, "", "Move the writes from a cluster to its standby, without losing a transaction"},
   Command{"protect", recovery, Effect::changes, "protect/{cluster}?owner={owner}{&protection}", Output::message, "", "Recover a cluster automatically, whatever the configuration says"},
   Command{"unprotect", recovery, Effect::changes, "unprotect/{cluster}", Output::message, "", "End protect and override Protect; only RecoverMasterClusterFilters still applies"},

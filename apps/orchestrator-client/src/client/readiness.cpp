@@ -52,6 +52,9 @@ std::string readiness_lines(const std::vector<ReadinessSummary>& clusters) {
     const bool has_outage = takes_no_writes(entry) && entry.health->level == ClusterHealth::Level::critical;
     all_ready = all_ready && entry.is_ready && !has_outage;
   }
+  if (std::ranges::any_of(clusters, &ReadinessSummary::is_ready)) {
+    lines += "The check ends at the publication. Whether proxies and clients reach a successor is not tested.\n";
+  }
   return lines_or_stop(lines, all_ready);
 }
 

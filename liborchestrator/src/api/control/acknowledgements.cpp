@@ -173,10 +173,10 @@ asio::awaitable<Reply> ack_errant_transactions(const ApiServices& services, Requ
     co_return Reply::unconfirmed(errant.error());
   }
   const auto message =
-      errant->empty() ? "Nothing to acknowledge" : "Acknowledged " + errant->to_string() + " on " + key->to_string();
+      errant->empty() ? "Nothing to acknowledge" : "Acknowledged " + *errant + " on " + key->to_string();
   auto line = audit_line(call, "ack-errant-transactions", *key, message + ": " + comment);
   co_await record_audit(services, std::move(line));
-  co_return Reply::done(message, json_text(errant->to_string()));
+  co_return Reply::done(message, json_text(*errant));
 }
 
 }  // namespace orchestrator::api::control

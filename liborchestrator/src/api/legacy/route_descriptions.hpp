@@ -94,7 +94,7 @@ inline constexpr auto route_descriptions = [] {
       {protection, "check-global-recoveries", "`disabled` or `enabled`"},
       {protection, "automated-recovery-filters", "The configured recovery filters"},
       {protection, "ack-lost-protection ack-errant-transactions",
-       "Accepts [lost protection](health.md#lost-protection) or [errant transactions](health.md#members), with "
+       "Accepts [lost protection](health.md#lost-protection) or [data in doubt](data-in-doubt.md), with "
        "`?comment=`."},
       {protection, "drain undrain retire",
        "[Drains](../how-to/routine.md#restart-or-patch-a-server), returns or "

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -75,6 +76,8 @@ struct FailoverSettings {
   // MySQL 8 and later. Unlike read_only, that also keeps privileged clients from writing.
   bool starts_super_read_only = false;
   bool may_persist_fence = false;  // PersistFence is permitted, and overrides nothing that an operator has persisted
+  // A hash of the login settings of each "user@host"; empty without SELECT on mysql.user.
+  std::map<std::string, std::size_t> accounts{};
 };
 
 }  // namespace topology::mysql

@@ -90,6 +90,12 @@ struct Contender {
   std::vector<DestroyedGtids> may_hold = {};
   // A rebuild has deleted its binary logs within StreamKeepHours, so a reader that has paused could not continue there.
   bool has_new_logs = false;
+  // Why its rows may differ from the master's; "" if nothing is known. It is neither a successor nor a source.
+  std::string doubt = {};
+  // The start of a process whose crash may have damaged its data. A later process is in doubt until it is examined.
+  std::optional<std::chrono::sys_seconds> unflushed_process = {};
+  TransactionSet harmless = {};   // errant transactions that change no row, or that an operator has accepted
+  bool has_local_tables = false;  // an operator has accepted its own writes, such as a heartbeat
 
   // By an operator or a hook, after the failure. Any other successor would be a second writer.
   [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }
@@ -158,16 +164,16 @@ struct Choice {
 
 // Pure; the order of the contenders does not matter. Vetoes come first, then data, then preferences:
 //  1. A replica is excluded if it cannot be read or has none of the master's transactions; unless forced, if it has a
-//     veto, must_not, no binary log or a forbidden place, or another replica was made writable; unless the loss is
-//     accepted, if it has filters that the master did not have, cannot apply what it received, lags too far or may be
-//     stale.
+//     veto, must_not, no binary log, a forbidden place, binary log filters or a second source, or another replica was
+//     made writable; unless the loss is accepted, if its data is in doubt, it has errant transactions that are not
+//     harmless or filters that the master did not have, cannot apply what it received, lags too far or may be stale.
 //  2. The successor has, or gets before it is promoted, every transaction that any readable replica has received and
 //     that may have been acknowledged. If no candidate can, or two have diverged, nobody is chosen. Where GTIDs do not
 //     tell, the position in the master's binary log does. With rules.needs_proof, no replica is chosen without proof
 //     that it gets every acknowledged commit, unless the loss is accepted.
 //  3. Plain candidates come before second choices (downtimed, delayed, filtered, no log_replica_updates), those before
-//     replicas that most others cannot follow, and those before replicas with transactions, sources or binary log
-//     filters of their own. Then: not blocked, not behind by more than three seconds or catch_up_limit, the promotion
+//     replicas that most others cannot follow, and those before replicas that have harmless errant transactions or
+//     an overridden veto. Then: not blocked, not behind by more than three seconds or catch_up_limit, the promotion
 //     rule, fewer replicas that cannot follow, lacking nothing, the master's data center and environment, backlog, key.
 [[nodiscard]] Choice choose_successor(const LostMaster& lost, std::span<const Contender> contenders,
                                       const ChoicePolicy& policy);

@@ -86,6 +86,7 @@ struct RecoveryReport {
   // The successor failed while it was made writable. It may have acknowledged commits, so it
   // is the master, and needs a recovery of its own.
   bool has_lost_successor = false;
+  std::string successor_doubt{};  // why its rows may differ from the old master's; an operator has accepted that
 
   [[nodiscard]] bool successful() const noexcept { return end == RecoveryEnd::recovered; }
 };

@@ -151,6 +151,8 @@ struct ReadinessPoint {
     reopened,             // RecoverNonWriteableMaster has recently undone a change of read_only
     undeclared,           // the cluster is recovered automatically, and has no durability
     other_site,           // a standby or a former primary takes writes, or cannot be read after an outage
+    admission,            // the successor would refuse clients that the master admits
+    data_in_doubt,        // the rows of the master may differ from those of the other members
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

@@ -6,6 +6,7 @@
 
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
@@ -33,8 +34,9 @@ void Failover::record_relay_logs() {
 
 safety::Objections Failover::lasting_risks(const Contender& candidate, std::span<const Contender> all) const {
   const auto errant = errant_in(candidate, lost, all);
-  auto objections = safety::may_succeed(candidate, {lost, {}, nullptr},
-                                        errant.empty() ? "" : "has errant transactions: " + brief(errant));
+  auto objections =
+      safety::may_succeed(candidate, {lost, {}, nullptr},
+                          are_harmless(errant, candidate) ? "" : "has errant transactions: " + brief(errant));
   std::erase_if(objections, [](const safety::Objection& each) {
     constexpr std::array lasting{Refusal::errant_transactions, Refusal::outside_channel, Refusal::binlog_filters,
                                  Refusal::locked, Refusal::replica_left_behind};

@@ -14,6 +14,7 @@
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
 #include "safety/rules.hpp"
@@ -127,9 +128,10 @@ asio::awaitable<Result<void>> allow_writes(Failover& failover, NewMaster& master
   co_return done;
 }
 
-// An outage is harm too, so a replica with risks is promoted as a last resort. An operator must then check the data.
+// An outage is harm too, so a replica whose risks leave its rows alone is promoted as a last resort.
 void report_risks(Failover& failover, const InstanceKey& key, std::span<const Contender> replicas) {
   const auto& successor = *std::ranges::find(replicas, key, [](const Contender& each) { return each.state.key; });
+  failover.report.successor_doubt = doubt_about_successor(successor, failover.lost, replicas);
   if (const auto doubt = doubt_about_filters(successor, failover.lost);
       !doubt.empty() && !failover.policy.overrides().allows(Refusal::replication_filters)) {
     failover.context.failed(Step::choose, steady_clock::now(), key, doubt + "; check the data of the cluster");

@@ -11,7 +11,7 @@
 #include "operations/rebuild/copy_checks.hpp"
 #include "operations/rebuild/rewind_plan.hpp"
 #include "operations/rejoin/skipped_transactions.hpp"
-#include "recovery/destroyed.hpp"
+#include "recovery/doubt.hpp"
 
 namespace topology::operations {
 
@@ -79,10 +79,8 @@ Done check_donor(Operation& operation, Server& server, Server& master, Server& d
   if (done && &donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
     done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
   }
-  const auto suspected = described(operation, donor).may_hold;
-  if (const auto* const destroyed = recovery::find_destroyed(donor.state, suspected); done && destroyed != nullptr) {
-    done =
-        operation.refuse(Refusal::errant_transactions, "the donor {} {}", donor.key(), recovery::describe(*destroyed));
+  if (const auto doubt = recovery::doubt_about_data(described(operation, donor)); done && !doubt.empty()) {
+    done = operation.refuse(Refusal::errant_transactions, "the donor {} {}", donor.key(), doubt);
   }
   if (done && &donor != &master) {
     auto data = transactions_of(donor);

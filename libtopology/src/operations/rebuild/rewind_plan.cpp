@@ -33,6 +33,13 @@ Result<void> check_divergence(Operation& operation, const Server& server, const 
       return refusal("it {}, and {} has the same GTIDs", recovery::describe(each), master.key());
     }
   }
+  // A rewind undoes only the transactions that the binary log still shows as extra.
+  if (const auto doubt = operation.terms().data_doubt(server.key());
+      doubt && (doubt->cause != recovery::DataDoubt::Cause::errant_transactions || doubt->transactions.empty() ||
+                !recovery::has_each(logged_gtids(server.state), doubt->transactions) ||
+                recovery::has_each(logged_gtids(master.state), doubt->transactions))) {
+    return refusal("it {}", doubt->reason);
+  }
   if (!overtaken_errant(operation, server, master).empty()) {
     return refusal("a shared transaction follows an extra one");
   }

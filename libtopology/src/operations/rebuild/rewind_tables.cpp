@@ -20,32 +20,10 @@ bool is_named(const binlog::TableName& name, std::string_view schema, std::strin
   return boost::iequals(schema, name.schema) && boost::iequals(table, name.table);
 }
 
-// A parent that the tail has inserted has no children, unless the tail has written some, or has removed an earlier
-// parent with that key without checks.
-boost::asio::awaitable<Result<bool>> are_new_parents_childless(Server& server, mysql::Row foreign_key,
-                                                               const binlog::TableChanges& parent,
-                                                               const binlog::Tail& tail) {
-  const auto adds_children = [&](const ChangedTable& each) {
-    return each.second.has_new_images &&
-           is_named(each.first, foreign_key.text("child_schema"), foreign_key.text("child_table"));
-  };
-  if (!foreign_key.flag("uses_primary_key") || parent.skips_checks || std::ranges::any_of(tail.tables, adds_children)) {
-    co_return false;
-  }
-  const auto question = mysql::whole_key_query(foreign_key);
-  const auto key = co_await select_rows(server, question);
-  co_return key ? Result<bool>(!key->empty() && key->row(0).flag("is_whole")) : key.error();
-}
-
-// With hidden columns, a place in information_schema need not be the place in a row image.
+// Even a parent that the tail has inserted may have had children, since orphans are possible. With hidden columns, a
+// place in information_schema need not be the place in a row image.
 boost::asio::awaitable<Result<bool>> may_have_acted(Server& server, mysql::Row foreign_key,
-                                                    const binlog::TableChanges& parent, const binlog::Tail& tail,
-                                                    std::size_t shown_columns) {
-  const auto are_childless = co_await are_new_parents_childless(server, foreign_key, parent, tail);
-  if (!are_childless) {
-    co_return are_childless;
-  }
-  const auto& changes = *are_childless ? parent.of_older_rows : static_cast<const binlog::ParentChanges&>(parent);
+                                                    const binlog::TableChanges& changes, std::size_t shown_columns) {
   if (changes.has_deletes && foreign_key.flag("acts_on_delete")) {
     co_return true;
   }
@@ -57,7 +35,7 @@ boost::asio::awaitable<Result<bool>> may_have_acted(Server& server, mysql::Row f
   if (!columns) {
     co_return columns.error();
   }
-  bool is_updated = columns->empty() || shown_columns != parent.column_count;
+  bool is_updated = columns->empty() || shown_columns != changes.column_count;
   for (std::size_t at = 0; at < columns->size(); ++at) {
     const auto place = columns->row(at).number<std::size_t>("place");
     is_updated = is_updated || !place || changes.updated_columns.contains(*place);
@@ -65,8 +43,7 @@ boost::asio::awaitable<Result<bool>> may_have_acted(Server& server, mysql::Row f
   co_return is_updated;
 }
 
-Done check_table(Server& server, const ChangedTable& table, const binlog::Tail& tail,
-                 const mysql::ResultSet& foreign_keys) {
+Done check_table(Server& server, const ChangedTable& table, const mysql::ResultSet& foreign_keys) {
   const auto& name = table.first;
   const auto question = mysql::table_kind_query(name);
   const auto kind = co_await select_rows(server, question);
@@ -82,7 +59,7 @@ Done check_table(Server& server, const ChangedTable& table, const binlog::Tail& 
     if (!may_have_actions(table) || !is_named(name, key.text("parent_schema"), key.text("parent_table"))) {
       continue;
     }
-    const auto has_acted = co_await may_have_acted(server, key, table.second, tail, shown_columns);
+    const auto has_acted = co_await may_have_acted(server, key, table.second, shown_columns);
     if (!has_acted) {
       co_return has_acted.error();
     }
@@ -126,7 +103,7 @@ Done check_tables(Server& server, const binlog::Tail& tail) {
   }
   auto done = foreign_keys ? Result<void>() : foreign_keys.error();
   for (auto each = tail.tables.begin(); done && each != tail.tables.end(); ++each) {
-    done = co_await check_table(server, *each, tail, *foreign_keys);
+    done = co_await check_table(server, *each, *foreign_keys);
   }
   co_return done;
 }

@@ -2,6 +2,7 @@
 #include "topology/recovery/lost_replica.hpp"
 
 #include "engine/write_terms.hpp"
+#include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
 #include "operations/rejoin/attachment.hpp"
@@ -90,7 +91,10 @@ operations::Done follow_new_master(operations::Operation& operation, Server& rep
     co_return channel.error();
   }
   mysql::Changes stop{mysql::StopThreads{channel->name, mysql::ReplicationThreads::receiver}};
-  auto done = co_await check_joining(operation, replica, master);
+  auto done = check_trusted_master(operation, master);
+  if (done) {
+    done = co_await check_joining(operation, replica, master);
+  }
   if (done) {
     done = co_await operation.apply(replica, std::move(stop));
   }

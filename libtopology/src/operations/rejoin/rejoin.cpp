@@ -301,6 +301,9 @@ Done rejoin(Operation& operation, Server& old_master) {
       co_return refusal("{} {}; rebuild it, or compare its data and use --force", old_master.key(), crash);
     }
   }
+  if (const auto trusted = check_trusted_master(operation, new_master); !trusted) {
+    co_return trusted;
+  }
   auto attachment = co_await plan_attachment(operation, old_master, new_master);
   done = attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error();
   // Nothing may be written between the last comparison and the change.

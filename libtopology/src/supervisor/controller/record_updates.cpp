@@ -72,6 +72,7 @@ RecordUpdates::Task RecordUpdates::update(const Cluster& cluster, const FleetVie
   if (cluster.is_guest) {
     co_return;
   }
+  examinations_->consider(cluster, view);
   follow_notes(keeper_.notes(), cluster, view);
   if (unconfirmed_record(cluster.id, view) != nullptr) {
     co_return;
@@ -356,6 +357,15 @@ void RecordUpdates::record_success(const operations::Request& request, const Clu
     keeper_.end_interruption(request.instance);
   }
   record_second_writer(request);
+  // These commands declare that the errant transactions have done no harm.
+  if (const auto kind = operations::find_operation(request.operation)->kind;
+      (kind == Kind::errant_inject || kind == Kind::errant_reset) && keeper_.notes().contains(request.instance)) {
+    auto& note = keeper_.notes().at(request.instance);
+    note.harmless = {};
+    if (note.doubt && note.doubt->cause == recovery::DataDoubt::Cause::errant_transactions) {
+      note.doubt.reset();
+    }
+  }
   const auto view = context_.view();
   const auto* const server = view.find(request.instance);
   if (const auto* const restored = unconfirmed_record(cluster, view);

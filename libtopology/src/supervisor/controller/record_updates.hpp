@@ -2,6 +2,7 @@
 #pragma once
 
 #include "supervisor/controller/term_reviews.hpp"
+#include "supervisor/inspection/data_examinations.hpp"
 #include "supervisor/inspection/master_inspection.hpp"
 #include "supervisor/state/context.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -41,6 +42,7 @@ class RecordUpdates {
   std::shared_ptr<MasterInspection> inspection_;
   std::shared_ptr<TermReviews> reviews_;
   Context& context_;
+  std::shared_ptr<DataExaminations> examinations_ = std::make_shared<DataExaminations>(context_);
   RecordKeeper& keeper_ = *context_.keeper;
   ClusterRecords& records_ = keeper_.records();
   std::map<ClusterId, SystemTime> next_search_;   // for a former primary

@@ -77,11 +77,13 @@ asio::awaitable<bool> OldMasterWatch::has_rejoined(const ServerState& state) {
     }
   }
   // It had its channel when it failed, for example in a switchover, so no rejoin has checked it.
+  if (const auto doubt = context_.keeper->data_doubt(master_.key);
+      doubt && doubt->cause != recovery::DataDoubt::Cause::errant_transactions) {
+    set_reading({Need::detachment, master_.key.to_string() + " " + doubt->reason});
+    co_return false;
+  }
   if (const auto unflushed = context_.keeper->unflushed_process(master_.key);
-      unflushed && !is_same_start(*unflushed, state.started)) {
-    const auto* const doubt =
-        " has failed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, so it may lack commits";
-    set_reading({Need::detachment, master_.key.to_string() + doubt});
+      unflushed && !is_same_start(unflushed->started, state.started)) {
     co_return false;
   }
   RecoveryQuery query{.cluster_id = master_.cluster_id, .successor = master_.key, .stage = RecoveryStage::ended};

@@ -227,7 +227,7 @@ std::size_t fingerprint_of(const ClusterReadiness& cluster, const FleetView& vie
         maintenance_of(*view.annotations, node.key(), view.now) != nullptr);
     if (server != nullptr) {
       add(server->read_only, server->semi_sync.master_status, server->semi_sync.replica_status,
-          server->lag > std::chrono::seconds(1));
+          server->lag > std::chrono::seconds(1), server->lacks_semi_sync_source, server->semi_sync.available);
       for (const auto& each : server->channels) {
         add(hash_of(each.source), each.io_thread, each.sql_thread, each.last_sql_errno, each.sql_delay.count());
       }

@@ -83,30 +83,6 @@ RestartEvidence::Task RestartEvidence::store_data_mark() {
   }
 }
 
-// A restart may reset the settings, so they must be on record before a crash.
-RestartEvidence::Task RestartEvidence::check_flushing(mysql::ServerControl& control) {
-  const auto deadline = steady_clock::now() + 2s;
-  const std::string question =
-      "SELECT @@GLOBAL.innodb_flush_log_at_trx_commit AS flush_log, @@GLOBAL.sync_binlog AS sync_log";
-  const auto values = co_await control.select(question, question, deadline);
-  if (!values || values->empty()) {
-    co_return;
-  }
-  const auto value = [&](std::string_view name) { return values->row(0).number<std::uint64_t>(name).value_or(0); };
-  const bool flushes = recovery::flushes_each_commit(value("flush_log"), value("sync_log"));
-  const auto recorded = context_.keeper->unflushed_process(master_);
-  if (flushes && !recorded) {
-    co_return;
-  }
-  const auto state = co_await control.read_state(deadline);
-  if (state && !state->read_only && (flushes || !recorded || !is_same_start(*recorded, state->started))) {
-    const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
-      note.unflushed_process = flushes ? std::nullopt : std::optional(state->started);
-    };
-    [[maybe_unused]] const auto stored = co_await context_.keeper->amend(master_, change);
-  }
-}
-
 void ClientAccess::record_sessions(const mysql::WaitingWriters& writers) {
   if (std::exchange(sessions_, writers.sessions) != writers.sessions) {
     sessions_changed_at_ = Clock::now();

@@ -18,8 +18,6 @@ class RestartEvidence {
   Task read_data_mark(mysql::ServerControl& control, std::chrono::steady_clock::duration interval);
   // Stores the latest reading, when the master has failed or has been replaced.
   Task store_data_mark();
-  // See MemberNote::unflushed_process.
-  Task check_flushing(mysql::ServerControl& control);
 
  private:
   void record_data_mark();

@@ -4,8 +4,6 @@
 #include <algorithm>
 
 #include "core/pause.hpp"
-#include "core/server_start.hpp"
-#include "policy/readiness_action.hpp"
 #include "supervisor/inspection/master_checks.hpp"
 
 namespace topology::supervisor {
@@ -43,7 +41,6 @@ struct MasterInspection::Master {
   steady_clock::time_point next_events{};
   RestartEvidence restart;
   DeadReplicaSessions dead_replicas;
-  bool is_durable = false;  // its cluster has a declared durability
   bool lacks_privilege = false;
   bool is_retired = false;
 };
@@ -97,12 +94,10 @@ void MasterInspection::watch(const Topology& topology) {
       if (known->second->dead_replicas.update(topology, *node, view)) {
         known->second->timer.cancel();
       }
-      known->second->is_durable = is_durable;
       wanted.insert(masters_.extract(known));
     } else if (node->observation->check.last_check_valid && started++ < most_new_sessions) {
       const auto added =
           wanted.emplace(node->key(), std::make_shared<Master>(context_.executor, *node->instance(), context_)).first;
-      added->second->is_durable = is_durable;
       context_.tasks.spawn_loop("master inspection",
                                 [self = shared_from_this(), master = added->second] { return run(self, master); });
     }
@@ -165,9 +160,6 @@ MasterInspection::Task MasterInspection::inspect(Master& master, mysql::ServerCo
     if (!is_suspicious && !master.lacks_privilege && steady_clock::now() >= master.next_events) {
       co_await master.read_events(control, 2 * usual);
     }
-    if (master.is_durable) {
-      co_await master.restart.check_flushing(control);
-    }
     if (!is_suspicious) {
       co_await master.restart.read_data_mark(control, 10 * usual);
       co_await master.dead_replicas.end(control);
@@ -192,14 +184,6 @@ std::vector<ReadinessPoint> MasterInspection::points(const Cluster& cluster, con
     if (auto refusal = master.access.admission_point(master.key)) {
       points.push_back(*std::move(refusal));
     }
-  }
-  const auto& root = view.topology->node(cluster.root);
-  if (const auto& process = view.note_on(root.key()).unflushed_process;
-      process && view.record_of(cluster.id).rules().manages_semi_sync && root.observation->check.last_check_valid &&
-      root.instance()->read_only && !is_same_start(*process, root.instance()->started)) {
-    points.push_back(with_action({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_history, root.key(),
-                                  "it did not flush each commit before its restart, and may lack acknowledged commits"},
-                                 {"force-master-failover", root.key()}));
   }
   return points;
 }

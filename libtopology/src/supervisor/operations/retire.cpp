@@ -3,6 +3,7 @@
 
 #include "core/error_numbers.hpp"
 #include "operations/rejoin/comparison.hpp"
+#include "policy/data_doubts.hpp"
 #include "policy/drain_plan.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
@@ -173,8 +174,8 @@ class ServerRetirement {
     const auto master_key = master().key();
     std::string extra;
     if (serving_master(topology, topology.cluster_of(server())) == &master()) {
-      const auto errant = errant_transactions(topology.cluster_of(server()), topology)[key_];
-      extra = are_acknowledged(errant, note) ? "" : errant.to_string();
+      const auto errant = errant_transactions(topology.cluster_of(server()), topology, &master())[key_];
+      extra = are_harmless(errant, server(), run_.view) ? "" : errant.to_string();
     } else {
       const auto own = recovery::observed_state(*server().instance());
       auto known = recovery::with_transactions(recovery::observed_state(*master().instance()), note.harmless);

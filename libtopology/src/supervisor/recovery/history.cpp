@@ -214,6 +214,10 @@ std::vector<Command> record_outcome(Context& context, const Finding& finding, co
   if (report.successful() && report.successor && kind_of(finding) == RecoveredKind::master) {
     lost.push_back(finding.key);
     record_successor(keeper.records()[cluster], finding, order, report);
+    if (!report.successor_doubt.empty() && !keeper.data_doubt(*report.successor)) {
+      file_note(keeper.notes(), *report.successor, cluster).doubt = {recovery::DataDoubt::Cause::errant_transactions,
+                                                                     report.successor_doubt};
+    }
     // A downtime that is left from an earlier recovery would block the successor's own failover.
     if (auto end = end_loss(keeper.notes(), *report.successor, view)) {
       commands.push_back(std::move(*end));

@@ -2,12 +2,17 @@
 #include "supervisor/recovery/recovery_hooks.hpp"
 
 #include <algorithm>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <chrono>
 #include <sstream>
 #include <utility>
 #include <vector>
 
 #include "core/format.hpp"
+#include "core/pause.hpp"
+#include "net/tasks.hpp"
 
 namespace topology::supervisor {
 
@@ -36,6 +41,34 @@ std::vector<HookMoment> moments_after(const RecoveryReport& report, RecoveredKin
   return {};
 }
 
+// The commands go on when the time is over.
+asio::awaitable<HookOutcome> run_briefly(HookPort port, HookMoment moment, HookValues values, HookPort::Show show) {
+  constexpr std::chrono::seconds patience{3};
+  struct Run {
+    asio::steady_timer limit;
+    HookPort::Show show;
+    std::optional<HookOutcome> outcome{};
+  };
+  const auto executor = co_await asio::this_coro::executor;
+  const auto run = std::make_shared<Run>(Run{asio::steady_timer(executor, patience), std::move(show)});
+  const auto show_while_awaited = [run](std::vector<RecoveryStep> steps) {
+    if (run->show) {
+      run->show(std::move(steps));
+    }
+  };
+  const auto end = [run](const std::exception_ptr& thrown, HookOutcome outcome) {
+    run->outcome = thrown ? HookOutcome{net::message_of(thrown)} : std::move(outcome);
+    run->limit.cancel();
+  };
+  const auto stop_showing = net::on_release([run] { run->show = nullptr; });
+  asio::co_spawn(executor, port.run(moment, std::move(values), show_while_awaited), end);
+  if (!run->outcome) {
+    co_await wait_on(run->limit);
+  }
+  co_return run->outcome.value_or(HookOutcome{
+      format("{} has not ended within {} s, and is no longer awaited", to_string(moment), patience.count())});
+}
+
 }  // namespace
 
 bool has_post_hooks(const HookPort& port, RecoveredKind kind) {
@@ -50,14 +83,16 @@ void RecoveryHooks::set_successor(const InstanceKey& successor, std::string coor
   options_.values.successor = {successor, options_.alias_of(successor), std::move(coordinates)};
 }
 
-asio::awaitable<Result<bool>> RecoveryHooks::run_list(HookMoment moment) {
+asio::awaitable<Result<bool>> RecoveryHooks::run_list(HookMoment moment, Wait wait) {
   if (!options_.port.has_commands(moment) || options_.ended.contains(std::string(to_string(moment)))) {
     co_return false;
   }
   auto values = options_.values;
   values.is_successful = values.is_successful || moment == HookMoment::pre_graceful_takeover;  // as in the Go program
   HookPort::Show show = [this](std::vector<RecoveryStep> steps) { live_.show_hooks(std::move(steps)); };
-  auto outcome = co_await options_.port.run(moment, std::move(values), std::move(show));
+  auto running = wait == Wait::briefly ? run_briefly(options_.port, moment, std::move(values), std::move(show))
+                                       : options_.port.run(moment, std::move(values), std::move(show));
+  auto outcome = co_await std::move(running);
   was_cut_off_ = (!std::exchange(is_canceling_, false) && outcome.is_cut_off) || was_cut_off_;
   output_ = std::move(outcome.output);
   if (options_.on_ended && !outcome.is_cut_off) {
@@ -109,7 +144,8 @@ asio::awaitable<Result<bool>> RecoveryHooks::run_detection_hooks(const RecoveryR
   } else if (!options_.is_news()) {
     co_return false;
   }
-  auto ran = co_await run_list(HookMoment::on_failure_detection);
+  const auto wait = options_.detection_can_veto ? Wait::to_the_end : Wait::briefly;
+  auto ran = co_await run_list(HookMoment::on_failure_detection, wait);
   if (ran || was_cut_off_) {
     co_return ran;
   }

@@ -39,11 +39,13 @@ struct HookOptions {
 // Belongs to one recovery; what it refers to outlives it.
 class RecoveryHooks final : public recovery::Hooks {
  public:
+  enum class Wait { to_the_end, briefly };
+
   RecoveryHooks(LiveRecovery& live, HookOptions options) : live_(live), options_(std::move(options)) {}
 
   boost::asio::awaitable<Result<bool>> run(recovery::Step step, const recovery::RecoveryReport& report) override;
   // True when there were commands to run.
-  boost::asio::awaitable<Result<bool>> run_list(HookMoment moment);
+  boost::asio::awaitable<Result<bool>> run_list(HookMoment moment, Wait wait = Wait::to_the_end);
   // Runs RescueProcesses; see RecoveryOptions::start_donor.
   boost::asio::awaitable<Result<std::optional<InstanceKey>>> start_donor(recovery::DonorRequest request);
   void cancel_donor();

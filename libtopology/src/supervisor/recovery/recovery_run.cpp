@@ -8,6 +8,7 @@
 
 #include "core/format.hpp"
 #include "policy/contenders.hpp"
+#include "policy/data_doubts.hpp"
 #include "policy/planning.hpp"
 #include "policy/read_only_masters.hpp"
 #include "recovery/donor.hpp"
@@ -257,7 +258,7 @@ void renew(recovery::Contender& contender, Context& context) {
     auto now = contender_of(view.topology->node(*index), view, context.policy);
     contender.rule = now.rule;
     contender.veto = std::move(now.veto);
-    contender.may_hold = std::move(now.may_hold);
+    add_data_notes(contender, view);
     contender.has_new_logs = now.has_new_logs;
     contender.second_choice = std::move(now.second_choice);
   }

@@ -428,8 +428,14 @@ bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
          (server->semi_sync.priority > 0 || context_.policy.probe->of(replica).queries.semi_sync_priority.empty());
 }
 
-std::optional<std::chrono::sys_seconds> RecordKeeper::unflushed_process(const InstanceKey& server) const {
-  return note_on(notes_, server).unflushed_process;
+std::optional<recovery::UnflushedProcess> RecordKeeper::unflushed_process(const InstanceKey& server) const {
+  const auto& note = note_on(notes_, server);
+  return note.unflushed_process ? std::optional(recovery::UnflushedProcess{*note.unflushed_process, note.unflushed_log})
+                                : std::nullopt;
+}
+
+std::optional<recovery::DataDoubt> RecordKeeper::data_doubt(const InstanceKey& server) const {
+  return note_on(notes_, server).doubt;
 }
 
 std::optional<recovery::DataMark> RecordKeeper::data_mark(const InstanceKey& server) const {

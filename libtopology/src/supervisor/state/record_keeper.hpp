@@ -59,7 +59,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] bool is_deposed(const InstanceKey& server) const override;
   [[nodiscard]] bool is_guarded(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
-  [[nodiscard]] std::optional<std::chrono::sys_seconds> unflushed_process(const InstanceKey& server) const override;
+  [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& server) const override;
+  [[nodiscard]] std::optional<recovery::UnflushedProcess> unflushed_process(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<OutsideSource> outside_source(const InstanceKey& member) const override;

@@ -24,7 +24,10 @@ std::vector<Hazard> cascades() {
           {child("ON UPDATE CASCADE"), "UPDATE t SET u = 9 WHERE id = 2", "rows of other-shop.child"},
           {"CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE)",
            "INSERT INTO t VALUES (7, 7, ''); INSERT INTO child VALUES (7); DELETE FROM t WHERE id = 7",
-           "rows of shop.child"}};
+           "rows of shop.child"},
+          {"CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE);"
+           "SET foreign_key_checks = 0; INSERT INTO child VALUES (7); SET foreign_key_checks = 1",
+           "INSERT INTO t VALUES (7, 7, ''); DELETE FROM t WHERE id = 7", "rows of shop.child"}};
 }
 
 std::vector<Hazard> hazards() {

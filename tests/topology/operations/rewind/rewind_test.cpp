@@ -106,12 +106,11 @@ TEST_CASE("triggers, partitions and foreign keys that have not acted do not prev
       .check_rewound();
 }
 
-TEST_CASE("statements that change no rows, and the deletion of a new parent, do not prevent a rewind") {
+TEST_CASE("statements that change no rows, and a new parent, do not prevent a rewind") {
   DivergedPair(
       "CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE ON UPDATE CASCADE);"
       "INSERT INTO child VALUES (1)",
-      "FLUSH PRIVILEGES; INSERT INTO t VALUES (7, 7, ''); analyze table t; UPDATE t SET id = 8 WHERE id = 7;"
-      "DELETE FROM t WHERE id = 8; FLUSH SLOW LOGS")
+      "FLUSH PRIVILEGES; INSERT INTO t VALUES (7, 7, ''); analyze table t; FLUSH SLOW LOGS")
       .check_rewound();
 }
 

@@ -1,0 +1,61 @@
+// A stored mark comes first. What has happened since the last examination is judged by the server's present state.
+#include "recovery/doubt.hpp"
+
+#include <algorithm>
+
+#include "core/server_start.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/destroyed.hpp"
+#include "recovery/transactions.hpp"
+
+namespace topology::recovery {
+
+std::string doubt_about_data(const Contender& server) {
+  if (!server.doubt.empty()) {
+    return server.doubt;
+  }
+  if (server.unflushed_process && !is_same_start(*server.unflushed_process, server.state.started)) {
+    return "has restarted after it ran without flushing each commit, and has not been examined yet";
+  }
+  const auto* const destroyed = find_destroyed(server.state, server.may_hold);
+  return destroyed == nullptr ? "" : describe(*destroyed);
+}
+
+bool has_each(const TransactionSet& set, const TransactionSet& transactions) {
+  if (transactions.mariadb() == nullptr) {
+    return set.contains(transactions);
+  }
+  return std::ranges::all_of(gtids_of(*transactions.mariadb()), [&](const MariadbGtid& gtid) {
+    return sequence_of(mariadb_position(set), gtid.domain, gtid.server_id) >= gtid.sequence;
+  });
+}
+
+TransactionSet with_each(const TransactionSet& set, const TransactionSet& transactions) {
+  if (transactions.mariadb() == nullptr) {
+    return set.united(transactions);
+  }
+  auto all = mariadb_position(set);
+  std::ranges::for_each(gtids_of(*transactions.mariadb()), [&](const MariadbGtid& gtid) { all.add(gtid); });
+  return TransactionSet(std::move(all));
+}
+
+bool are_harmless(const TransactionSet& errant, const Contender& server) {
+  return has_each(
+      server.has_local_tables ? with_each(server.harmless, originating_on(server.state, errant)) : server.harmless,
+      errant);
+}
+
+// A server that has taken the master's place already writes as the master.
+std::string doubt_about_successor(const Contender& server, const LostMaster& master,
+                                  std::span<const Contender> replicas) {
+  auto doubt = doubt_about_data(server);
+  if (!doubt.empty() || server.is_made_writable() || server.state.channels.empty()) {
+    return doubt;
+  }
+  const auto errant = errant_in(server, master, replicas);
+  return are_harmless(errant, server) ? ""
+                                      : "has transactions that " + master.key.to_string() + " never had (" +
+                                            brief(errant) + "), so its data may differ";
+}
+
+}  // namespace topology::recovery

@@ -1,0 +1,44 @@
+// Whether a server's rows can be taken for those that its GTIDs stand for. All functions are pure.
+#pragma once
+
+#include <chrono>
+#include <string>
+
+#include "topology/recovery/choice.hpp"
+
+namespace topology::recovery {
+
+// The stored mark of a member. Only a rebuild or an operator removes it.
+struct DataDoubt {
+  // The numbers are stored.
+  enum class Cause { crash, errant_transactions, restore };
+  Cause cause = Cause::crash;
+  std::string reason{};           // follows the server's name
+  TransactionSet transactions{};  // the errant ones if they are known, or its own in the old logs of a restore
+
+  friend bool operator==(const DataDoubt&, const DataDoubt&) = default;
+};
+
+// A process that does not flush each commit.
+struct UnflushedProcess {
+  std::chrono::sys_seconds started{};
+  std::string first_log{};  // the binary log file in which it was first seen to write; "" if that is not known
+};
+
+// What every operation asks before the server becomes a successor, a source or a donor. Follows the server's name; ""
+// if there is no doubt.
+[[nodiscard]] std::string doubt_about_data(const Contender& server);
+
+// Whether each of the transactions is in the set. On MariaDB, GTIDs are compared for each server id.
+[[nodiscard]] bool has_each(const TransactionSet& set, const TransactionSet& transactions);
+// The union, with the last MariaDB GTID of each server id.
+[[nodiscard]] TransactionSet with_each(const TransactionSet& set, const TransactionSet& transactions);
+
+// The latest writes to local tables count as harmless until they have been examined.
+[[nodiscard]] bool are_harmless(const TransactionSet& errant, const Contender& server);
+
+// Like doubt_about_data(), and also for its errant transactions. `replicas` are all those of the master.
+[[nodiscard]] std::string doubt_about_successor(const Contender& server, const LostMaster& master,
+                                                std::span<const Contender> replicas);
+
+}  // namespace topology::recovery
