@@ -1,4 +1,5 @@
 // Points one replica at a source whose position is known.
+#include "cluster/readings.hpp"
 #include "engine/waits.hpp"
 #include "operations/moves.hpp"
 
@@ -64,13 +65,16 @@ Done switch_source(Operation& operation, Server& replica, mysql::SourceChange ch
   co_return done;
 }
 
-// A MariaDB source turns a replica away that is ahead of it. In a takeover the replica may alone have acknowledged
-// transactions, and a failover compares only the master's direct replicas.
+// A MariaDB source turns a replica away that is ahead of it. In a switchover, or below an unreachable master, the
+// replica may alone have acknowledged transactions, and a failover compares only the master's direct replicas.
 Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target) {
   auto done = Result<void>();
   const auto flavour = replica.state.version.flavour;
   Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
-  if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover) && !target.state.channels.empty()) {
+  const auto source = cluster::last_probe(*operation.topology, operation.source_of(channel).key());
+  const bool is_master_unreachable = !source.is_current && source.state && source.state->channels.empty();
+  if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover || is_master_unreachable) &&
+      !target.state.channels.empty()) {
     if (operation.row->kind == Kind::takeover) {
       done = co_await await_target(operation, replica, channel.name, target);
     } else {
