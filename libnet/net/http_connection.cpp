@@ -203,6 +203,8 @@ awaitable<error_code> HttpConnection::Impl::receive_until(Parser& parser, IsEnou
     // What was used may be enough, though the parser wants more.
     if (!error || (error == http::error::need_more && used > 0)) continue;
     if (error != http::error::need_more) co_return error;
+    // Beast does not limit the first line of a chunk, or a trailer.
+    if (received.size() > max_header_bytes) co_return error_code(http::error::header_limit);
     error = co_await receive_more();
     // The end of the connection may be that of the answer.
     if (error == asio::error::eof && parser.got_some()) {

@@ -82,6 +82,10 @@ TEST_CASE("an answer may end with the connection, and half an answer is none") {
 TEST_CASE("what is too long, no HTTP or never comes is told apart") {
   CHECK(Conversation(test::http_answer(std::string(1001, 'x'))).ask().error().cause == Cause::too_long);
   CHECK(Conversation("HTTP/1.1 200 OK\r\nX: " + std::string(70'000, 'x')).ask().error().cause == Cause::too_long);
+  for (const auto* const unfinished : {"1;", "0\r\nX: "}) {
+    const auto head = std::string("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n") + unfinished;
+    CHECK(Conversation(head + std::string(70'000, 'x')).ask().error().cause == Cause::too_long);
+  }
   CHECK(Conversation("SSH-2.0-OpenSSH_9.2\r\n\r\n").ask().error().cause == Cause::malformed);
   CHECK(Conversation("", test::Reply::Then::hang).ask({.target = "/"}, 50ms).error().cause == Cause::timed_out);
 }
