@@ -153,17 +153,18 @@ awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view 
   co_return Result<void>();
 }
 
-// Consul checks the permissions and keys of all operations before it logs a transaction. The empty key therefore keeps
-// this one out of its Raft log (tried on 1.8.7). No key has that version, so nothing is deleted in any case.
+// No key has that version, so nothing is deleted. The request must be valid: an agent may refuse an invalid one before
+// it looks at the token (hashicorp/consul#23185).
 awaitable<Result<void>> Store::check_writable(std::string key, Deadline deadline) {
   const std::string what = "write check of " + key;
   constexpr Version never{std::numeric_limits<std::int64_t>::max()};
-  const Transaction refused{Delete{std::move(key), never}, Delete{"", never}};
-  Call call{.method = "PUT", .path = transaction_path, .body = encode_transaction(refused)};
+  const Transaction harmless{Delete{std::move(key), never}};
+  Call call{.method = "PUT", .path = transaction_path, .body = encode_transaction(harmless)};
   const auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error().code == Errc::invalid_argument ? Result<void>() : response.error();
+  if (!response) co_return response.error();
+  if (response->status == 200) co_return Result<void>();
   const Refusal refusal = decode_refusal(response->body);
-  co_return refusal.code == Errc::access_denied ? agent_->error(refusal.code, what, refusal.text) : Result<void>();
+  co_return refusal.code == Errc::conflict ? Result<void>() : agent_->error(refusal.code, what, refusal.text);
 }
 
 // A blocking query for the names in the folder. Consul answers up to a sixteenth later than it is told to.
