@@ -70,6 +70,13 @@ const char* or_null(const std::string& text) noexcept {
   return text.empty() ? nullptr : text.c_str();
 }
 
+// Connector/C 3.4.8 checks no certificate unless it also checks the name (ma_pvio_tls_verify_server_cert() in its
+// ma_tls.c). Versions 3.3 and 3.4.10 check the authority on its own.
+bool verifies_name(TlsMode mode) noexcept {
+  const auto version = mysql_get_client_version();
+  return mode == TlsMode::verify_identity || (mode == TlsMode::verify_ca && version >= 30400 && version < 30410);
+}
+
 // The file of the system's authorities, where its directory has no hashed ones (HASH.0); otherwise "", since the whole
 // file would be parsed for each connection.
 std::string authority_bundle() {
@@ -301,7 +308,7 @@ class MariadbConnection final : public ClientConnection {
       mysql_options(&handle_, MYSQL_INIT_COMMAND, "SET autocommit = 1");
     }
     mysql_options4(&handle_, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", options_.program_name.c_str());
-    const my_bool verify = options_.tls.mode == TlsMode::verify_identity ? 1 : 0;
+    const my_bool verify = verifies_name(options_.tls.mode) ? 1 : 0;
     const my_bool enforce = attempt_.tls == WithTls::yes ? 1 : 0;
     mysql_options(&handle_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
     mysql_options(&handle_, MYSQL_OPT_SSL_ENFORCE, &enforce);
