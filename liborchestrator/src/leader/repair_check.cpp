@@ -5,6 +5,7 @@
 #include <array>
 
 #include "leader/published_masters.hpp"
+#include "topology/remedy.hpp"
 #include "topology/server_identity.hpp"
 
 namespace orchestrator {
@@ -66,12 +67,13 @@ std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
   if (repair.is_former_key) {
     const auto key = prefix + repair.master.alias;
     return "another writer has published " + repair.stored + " in the former key " + key +
-           "; it is left alone; run retire-kv-key --key " + key + ", or delete the key to have it written again";
+           "; it is left alone; run retire-kv-key --key " + topology::shell_word(key) +
+           ", or delete the key to have it written again";
   }
   const topology::InstanceKey master{repair.master.hostname, repair.master.port};
   return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
-         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores " + repair.master.alias +
-         " is run";
+         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores" +
+         topology::client_argument(repair.master.alias, "instance") + " is run";
 }
 
 const topology::Cluster* rightful_cluster(const StoreRepair& repair, const topology::InstanceKey& rival,

@@ -34,10 +34,10 @@ int write_all(int descriptor, const std::string& text) {
 }
 
 int append_to(const Entry& entry) {
-  constexpr mode_t as_umask_says = 0666;
+  constexpr mode_t for_owner_and_group = 0640;
   int descriptor = -1;
   do {
-    descriptor = ::open(entry.file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY, as_umask_says);
+    descriptor = ::open(entry.file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY, for_owner_and_group);
   } while (descriptor < 0 && errno == EINTR);
   if (descriptor < 0) {
     return errno;
