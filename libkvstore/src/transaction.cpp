@@ -1,6 +1,7 @@
 // The rules for keys and transactions that hold in every store.
 #include "kvstore/transaction.hpp"
 
+#include <boost/locale/utf.hpp>
 #include <unordered_set>
 
 namespace kvstore {
@@ -8,42 +9,12 @@ namespace {
 
 constexpr std::size_t max_key_bytes = 512;
 
-// Length of the UTF-8 sequence that begins with this byte; 0 if none does.
-std::size_t utf8_length(unsigned char lead) {
-  if (lead < 0x80) return 1;
-  if (lead >= 0xC2 && lead <= 0xDF) return 2;
-  if (lead >= 0xE0 && lead <= 0xEF) return 3;
-  if (lead >= 0xF0 && lead <= 0xF4) return 4;
-  return 0;
-}
-
-// The second byte excludes overlong forms, surrogates and code points past U+10FFFF (Unicode standard, table 3-7).
-bool utf8_second_byte_fits(unsigned char lead, unsigned char second) {
-  switch (lead) {
-    case 0xE0:
-      return second >= 0xA0 && second <= 0xBF;
-    case 0xED:
-      return second >= 0x80 && second <= 0x9F;
-    case 0xF0:
-      return second >= 0x90 && second <= 0xBF;
-    case 0xF4:
-      return second >= 0x80 && second <= 0x8F;
-    default:
-      return second >= 0x80 && second <= 0xBF;
-  }
-}
-
 bool is_printable_utf8(std::string_view text) {
-  for (std::size_t i = 0; i < text.size();) {
-    const auto lead = static_cast<unsigned char>(text[i]);
-    const std::size_t length = utf8_length(lead);
-    if (length == 0 || i + length > text.size() || lead < 0x20 || lead == 0x7F) return false;
-    for (std::size_t k = 1; k < length; ++k) {
-      const auto next = static_cast<unsigned char>(text[i + k]);
-      if (k == 1 ? !utf8_second_byte_fits(lead, next) : (next < 0x80 || next > 0xBF)) return false;
-    }
-    if (lead == 0xC2 && static_cast<unsigned char>(text[i + 1]) < 0xA0) return false;  // C1 control characters
-    i += length;
+  namespace utf = boost::locale::utf;
+  const char* const end = text.data() + text.size();
+  for (const char* next = text.data(); next != end;) {
+    const auto point = utf::utf_traits<char>::decode(next, end);
+    if (!utf::is_valid_codepoint(point) || point < 0x20 || (point >= 0x7F && point < 0xA0)) return false;
   }
   return true;
 }

@@ -55,6 +55,7 @@ Variables read_variables() {
     return variables;
   }
   Profile profile = parse_profile(text, values_of_this_machine());
+  if (!profile.error.empty()) complain(path + " is ignored: " + profile.error);
   for (const auto& [name, place] : profile.not_taken) {
     if (!variables.contains(name)) complain(path + ", " + place + ": " + name + " needs a shell to be read; ignored");
   }

@@ -45,8 +45,8 @@ template <class Number>
 // The number of insertions, deletions, replacements and swaps of neighbors that turn a into b.
 [[nodiscard]] std::size_t edit_distance(std::string_view a, std::string_view b);
 
-// The same text in UTF-8; nothing for bytes that are not UTF-16. Without a byte order mark, the first character must be
-// ASCII, as it is in configuration and option files. A surrogate without its other half becomes U+FFFD.
-[[nodiscard]] std::optional<std::string> utf8_from_utf16(std::string_view bytes);
+// The text of a file, without its byte order mark. UTF-16 needs that mark, and becomes UTF-8; other bytes are kept.
+// Errors: Errc::parse_error, which quotes nothing of the file.
+[[nodiscard]] topology::Result<std::string> decode_text(std::string_view bytes);
 
 }  // namespace orchestrator

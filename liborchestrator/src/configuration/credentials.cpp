@@ -61,9 +61,12 @@ class OptionFile {
   OptionFile(std::string_view text, std::string_view file) : text_(text), file_(file) {}
 
   Credentials read() {
-    const auto decoded = utf8_from_utf16(text_);
-    if (decoded) text_ = *decoded;
-    if (text_.starts_with("\xef\xbb\xbf")) text_.remove_prefix(3);
+    const auto decoded = decode_text(text_);
+    if (!decoded) {
+      report(Severity::error, {}, decoded.error().context);
+      return std::move(result_);
+    }
+    text_ = *decoded;
     while (!text_.empty()) {
       ++line_;
       const auto end = std::min(text_.find_first_of("\r\n"), text_.size());
@@ -85,7 +88,8 @@ class OptionFile {
     if (line.starts_with('[')) {
       const auto close = line.find(']');
       if (close == std::string_view::npos) return report(Severity::error, {}, "expected [SECTION]");
-      in_client_ = lower_case(trim(line.substr(1, close - 1))) == "client";
+      const auto section = lower_case(trim(line.substr(1, close - 1)));
+      in_client_ = section == "client" || section == "client-mariadb";
       return;
     }
     if (in_client_) read_option(line);
@@ -93,7 +97,8 @@ class OptionFile {
 
   void read_option(std::string_view line) {
     const auto equals = line.find('=');
-    const auto name = lower_case(trim(line.substr(0, equals)));
+    auto name = lower_case(trim(line.substr(0, equals)));
+    if (name.starts_with("loose-") || name.starts_with("loose_")) name.erase(0, name.find_first_of("-_") + 1);
     if (name != "user" && name != "password") return;
     if (equals == std::string_view::npos) return report(Severity::error, name, "has no value");
     auto value = read_value(trim(line.substr(equals + 1)));

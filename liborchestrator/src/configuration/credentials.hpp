@@ -10,7 +10,7 @@
 
 namespace orchestrator {
 
-// What the [client] section says; a key that it lacks is empty here and leaves the configuration alone.
+// What [client] and [client-mariadb] say; a key that they lack is empty here and leaves the configuration alone.
 struct Credentials {
   std::optional<std::string> user;
   std::optional<Secret> password;

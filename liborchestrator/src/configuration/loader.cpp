@@ -255,10 +255,12 @@ class Loader {
   }
 
   void read_secret(std::string_view key, const std::string& path, Secret& secret) {
-    auto file = read_text_file(path, {.bytes = largest_credentials_file});
+    const auto file = read_text_file(path, {.bytes = largest_credentials_file});
     if (file.status != ReadStatus::ok) return report(Severity::error, key, fmt::format("{}: {}", path, file.error));
     if (file.world_readable) report(Severity::warning, key, fmt::format("everybody can read {}", path));
-    secret = secret_in(std::move(file.text), path);
+    auto read = secret_in(file.text, path);
+    if (!read) return report(Severity::error, key, fmt::format("{}: {}", path, read.error().context));
+    secret = std::move(*read);
     if (secret.empty()) report(Severity::warning, key, fmt::format("{} is empty", path));
     if (secret.reveal().ends_with(' ') || secret.reveal().ends_with('\t')) {
       report(Severity::warning, key, fmt::format("{} ends with a blank, which counts as part of the secret", path));

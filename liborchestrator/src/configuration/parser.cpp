@@ -39,12 +39,30 @@ bool is_comment(std::string_view name) {
   return name.find("omment") != std::string_view::npos;
 }
 
+constexpr std::string_view replacement_character = "\xef\xbf\xbd";
+
+// The name of a secret in the member, or in its entries, that contains U+FFFD; "" if there is none.
+std::string_view find_damaged_secret(std::string_view name, const json::value& value) {
+  std::string_view found;
+  if (const auto* text = value.if_string()) {
+    const Key* key = find_key(name);
+    if (key != nullptr && key->field.secret &&
+        std::string_view(*text).find(replacement_character) != std::string_view::npos)
+      found = name;
+  } else if (const auto* list = value.if_array()) {
+    for (const auto& each : *list) found = found.empty() ? find_damaged_secret(name, each) : found;
+  } else if (const auto* entry = value.if_object()) {
+    for (const auto& each : *entry) found = found.empty() ? find_damaged_secret(each.key(), each.value()) : found;
+  }
+  return found;
+}
+
 // With U+FFFD for each byte that is not UTF-8.
 std::string with_valid_utf8(std::string_view text) {
   std::string valid;
   while (const auto bad = topology::find_invalid_utf8(text)) {
     valid += text.substr(0, *bad);
-    valid += "\xef\xbf\xbd";
+    valid += replacement_character;
     text.remove_prefix(*bad + 1);
   }
   return valid += text;
@@ -71,35 +89,37 @@ class FileReader {
   }
 
   ParseOutcome read() {
-    decode();
-    const auto object = parse();
+    const auto object = decode() ? parse() : std::nullopt;
     outcome_.is_readable = object.has_value();
     if (object) read_members(*object);
     return std::move(outcome_);
   }
 
  private:
-  // Editors save UTF-8 with a mark before it, or UTF-16; and a comment may be older than the editor's setting.
-  void decode() {
-    if (text_.size() > largest_configuration_file) return;
-    if (auto text = utf8_from_utf16(text_)) {
-      decoded_ = std::move(*text);
-      text_ = decoded_;
+  // A comment may be in an older encoding than the rest of the file.
+  bool decode() {
+    if (text_.size() > largest_configuration_file) {
+      report(Severity::error, {}, 0, fmt::format("the file is larger than {} bytes", largest_configuration_file));
+      return false;
     }
-    if (text_.starts_with("\xef\xbb\xbf")) text_.remove_prefix(3);
+    auto text = decode_text(text_);
+    if (!text) {
+      report(Severity::error, {}, 0, text.error().context);
+      return false;
+    }
+    decoded_ = std::move(*text);
+    text_ = decoded_;
     if (const auto bad = topology::find_invalid_utf8(text_)) {
       report(Severity::warning, {}, *bad, "the file is not UTF-8 here; U+FFFD stands for what cannot be read");
       decoded_ = with_valid_utf8(text_);
       text_ = decoded_;
+      has_replacements_ = true;
     }
+    return true;
   }
 
   // Leaves in text_ what was read.
   std::optional<json::object> parse() {
-    if (text_.size() > largest_configuration_file) {
-      report(Severity::error, {}, 0, fmt::format("the file is larger than {} bytes", largest_configuration_file));
-      return std::nullopt;
-    }
     if (text_.find_first_not_of(" \t\r\n") == std::string_view::npos) {
       report(Severity::error, {}, 0, "the file is empty; it has to hold a JSON object, {} at least");
       return std::nullopt;
@@ -179,6 +199,11 @@ class FileReader {
       outcome_.draft.origins.erase(std::string(key.name));
       return;
     }
+    if (const auto secret = has_replacements_ ? find_damaged_secret(key.name, value) : std::string_view();
+        !secret.empty()) {
+      return report(Severity::error, std::string(secret), offset,
+                    "is not UTF-8; save the file as UTF-8, or give the secret as ${file:PATH}");
+    }
     const std::string_view setting = key.synonym_of.empty() ? key.name : key.synonym_of;
     const auto [other, first] = settings_here_.emplace(setting, key.name);
     std::optional<Configuration> before;
@@ -228,7 +253,8 @@ class FileReader {
   }
 
   std::string_view text_;
-  std::string decoded_;  // what text_ is a part of, if the file was not UTF-8
+  std::string decoded_;  // what text_ is a part of
+  bool has_replacements_ = false;
   std::string file_;
   ParseOutcome outcome_;
   std::set<std::string> unknown_;

@@ -20,7 +20,8 @@ std::string text_of_regular_file(const std::string& path) {
 
 void read_own_secrets(Configuration& values, SecretFiles& files) {
   for (const auto& [key, secret] : expandable_secrets(values)) {
-    auto now = secret_in(text_of_regular_file(secret->file()), secret->file());
+    auto read = secret_in(text_of_regular_file(secret->file()), secret->file());
+    auto now = read ? std::move(*read) : Secret();
     if (now.empty() && !secret->empty() && !secret->file().empty()) files.lost.insert(secret->file());
     if (!now.empty() && now != *secret && find_key(key)->reload == Reload::live) {
       files.changed.insert(now.file());
@@ -64,11 +65,11 @@ std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configur
            {"ZkPassword", &values.kv.zk_password}}};
 }
 
-Secret secret_in(std::string text, std::string path) {
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) text = utf8_from_utf16(text).value_or(text);
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);  // a byte order mark
-  text.erase(text.find_last_not_of("\r\n") + 1);
-  return Secret(std::move(text), std::move(path));
+topology::Result<Secret> secret_in(std::string_view bytes, std::string path) {
+  auto text = decode_text(bytes);
+  if (!text) return text.error();
+  text->erase(text->find_last_not_of("\r\n") + 1);
+  return Secret(std::move(*text), std::move(path));
 }
 
 SecretFiles read_secret_files(Configuration& configuration) {

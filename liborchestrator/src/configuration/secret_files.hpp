@@ -5,6 +5,7 @@
 #include <set>
 
 #include "configuration/configuration.hpp"
+#include "topology/error.hpp"
 
 namespace orchestrator {
 
@@ -13,7 +14,7 @@ inline constexpr std::size_t largest_credentials_file = std::size_t{64} * 1024;
 // The keys whose value may be "${NAME}" or "${file:/path}".
 [[nodiscard]] std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configuration& values);
 // Without the line breaks at the end of a file.
-[[nodiscard]] Secret secret_in(std::string text, std::string path);
+[[nodiscard]] topology::Result<Secret> secret_in(std::string_view bytes, std::string path);
 
 struct SecretFiles {
   std::set<std::string> changed;

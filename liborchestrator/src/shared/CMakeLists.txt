@@ -7,6 +7,6 @@ add_library(orchestrator_shared STATIC
   http_encoding.cpp
   simple_duration.cpp
   text.cpp
-  utf16.cpp)
+  text_decoding.cpp)
 orchestrator_configure_part(orchestrator_shared)
 target_link_libraries(orchestrator_shared PUBLIC topology::core PRIVATE OpenSSL::Crypto)

@@ -35,7 +35,7 @@ inline ResultSet copy_rows(MYSQL_RES* source) {
     const unsigned long* lengths = mysql_fetch_lengths(source);
     for (unsigned i = 0; i < columns; ++i) {
       const auto cell = row[i] == nullptr ? ResultSet::Cell() : ResultSet::Cell(std::string_view(row[i], lengths[i]));
-      if (cell && fields[i].charsetnr != binary_character_set && !is_valid_utf8(*cell)) {
+      if (cell && fields[i].charsetnr != binary_character_set && find_invalid_utf8(*cell)) {
         result.add_cell(as_utf8(*cell));
       } else {
         result.add_cell(cell);

@@ -81,7 +81,7 @@ ResultSet as_utf8(ResultSet rows) {
   const auto cells = rows.size() * columns;
   const auto cell = [&](std::size_t index) { return rows.row(index / columns).get(index % columns); };
   std::size_t valid = 0;
-  while (valid < cells && is_valid_utf8(cell(valid).value_or(""))) {
+  while (valid < cells && !find_invalid_utf8(cell(valid).value_or(""))) {
     ++valid;
   }
   if (valid == cells) {

@@ -23,6 +23,13 @@ TEST_CASE("User and password are taken from the client section only") {
   REQUIRE(credentials.password == Secret("s3cret"));
 }
 
+TEST_CASE("The section of MariaDB's clients and the prefix loose count too") {
+  const auto credentials =
+      parse_credentials("[client]\nuser=first\n[client-mariadb]\nuser=last\nloose-password=s3cret\n", "my.cnf");
+  CHECK(credentials.user == "last");
+  CHECK(credentials.password == Secret("s3cret"));
+}
+
 TEST_CASE("Values may be quoted, escaped and followed by comments") {
   CHECK(password_of("plain") == "plain");
   CHECK(password_of("two words # comment") == "two words");
@@ -47,13 +54,15 @@ TEST_CASE("Line ends and encodings of other systems are understood") {
   std::string big_endian = "\xfe\xff";
   for (const char c : text) big_endian += {'\0', c};
   for (const auto& saved :
-       {with_line_ends("\r"), with_line_ends("\r\n"), "\xef\xbb\xbf" + text, utf16, "\xff\xfe" + utf16, big_endian}) {
+       {with_line_ends("\r"), with_line_ends("\r\n"), "\xef\xbb\xbf" + text, "\xff\xfe" + utf16, big_endian}) {
     CAPTURE(saved);
     const auto credentials = parse_credentials(saved, "my.cnf");
     CHECK(credentials.diagnostics.empty());
     CHECK(credentials.user == "monitor");
     CHECK(credentials.password == Secret("s3cret"));
   }
+  CHECK(to_lines(parse_credentials(utf16, "my.cnf").diagnostics).find("without a byte order mark") !=
+        std::string::npos);
   const auto mistake = parse_credentials("[client]\r\ruser\r", "my.cnf");
   CHECK(to_lines(mistake.diagnostics).starts_with("my.cnf:3: error: user: has no value"));
 }

@@ -243,11 +243,20 @@ TEST_CASE("What stands behind the object is ignored with a warning") {
 TEST_CASE("A file in another encoding is read as far as possible") {
   const std::string utf16_with_mark("\xff\xfe{\0\"\0D\0e\0b\0u\0g\0\"\0:\0t\0r\0u\0e\0}\0", 30);
   CHECK(values_of(utf16_with_mark).general.debug);
-  CHECK(values_of(utf16_with_mark.substr(2)).general.debug);
+  CHECK(lines_of(utf16_with_mark.substr(2)).find("UTF-16 without a byte order mark") != std::string::npos);
+  CHECK(lines_of(utf16_with_mark.substr(0, 29)).find("in the middle of a UTF-16 character") != std::string::npos);
+  CHECK(lines_of(utf16_with_mark + "\x01\xdc").find("not valid UTF-16") != std::string::npos);
   const auto latin1 = parse_configuration("{\n\"#\": \"f\xfcr db1\", \"Debug\": true}", "f.json");
   CHECK(latin1.draft.values.general.debug);
   CHECK(to_lines(latin1.diagnostics) ==
         "f.json:2:8: warning: the file is not UTF-8 here; U+FFFD stands for what cannot be read\n");
+}
+
+TEST_CASE("A secret that is not UTF-8 is refused instead of being altered") {
+  for (const auto* text : {"{\"MySQLTopologyPassword\": \"gr\xfcn\"}",
+                           "{\"Servers\": [{\"Match\": \"db\", \"MySQLTopologyPassword\": \"gr\xfcn\"}]}"}) {
+    CHECK(lines_of(text).find("error: MySQLTopologyPassword: is not UTF-8") != std::string::npos);
+  }
 }
 
 TEST_CASE("A byte order mark is skipped, and messages stay on one line") {

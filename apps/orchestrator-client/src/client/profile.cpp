@@ -117,11 +117,10 @@ class Script {
 }  // namespace
 
 Profile parse_profile(std::string_view text, const ShellValues& values) {
-  std::string decoded = utf8_from_utf16(text).value_or(std::string(text));
-  if (decoded.find('\n') == std::string::npos) std::replace(decoded.begin(), decoded.end(), '\r', '\n');
-  text = decoded;
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  return Script(values).read(text);
+  auto decoded = decode_text(text);
+  if (!decoded) return {{}, {}, decoded.error().context};
+  if (decoded->find('\n') == std::string::npos) std::replace(decoded->begin(), decoded->end(), '\r', '\n');
+  return Script(values).read(*decoded);
 }
 
 }  // namespace orchestrator::client

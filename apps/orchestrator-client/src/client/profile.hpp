@@ -11,6 +11,7 @@ namespace orchestrator::client {
 struct Profile {
   Variables variables;
   Variables not_taken;  // what could not be understood: name to where it is
+  std::string error;    // why the file is no text
 };
 
 // Takes what a shell would set of the variables whose name begins with ORCHESTRATOR_: `NAME=value`, `export
