@@ -60,6 +60,7 @@ Instance decode_server(const Row& variables) {
   instance.executed_gtid_set = without_newlines(executed ? *executed : variables.text("gtid_current_pos"));
   instance.purged_gtid_set = without_newlines(variables.text("gtid_purged"));
   instance.gtid_binlog_state = variables.text("gtid_binlog_state");
+  instance.gtid_slave_pos = variables.text("gtid_slave_pos");
   instance.data_directory = variables.text("datadir");
   instance.offline_mode = variables.flag("offline_mode");
   instance.transaction_read_only = variables.flag("transaction_read_only") || variables.flag("tx_read_only");

@@ -39,6 +39,19 @@ TransactionSet with_each(const TransactionSet& set, const TransactionSet& transa
   return TransactionSet(std::move(all));
 }
 
+TransactionSet history_of(const Instance& master, std::uint32_t writer) {
+  auto history = logged_by(observed_state(master));
+  const auto applied = MariadbGtidPosition::parse(master.gtid_slave_pos);
+  MariadbGtidPosition unlogged;
+  for (const auto& gtid : gtids_of(applied ? *applied : MariadbGtidPosition())) {
+    if (!master.log_replica_updates ||
+        sequence_of(mariadb_position(history), gtid.domain, gtid.server_id) < gtid.sequence) {
+      unlogged.add({gtid.domain, writer, gtid.sequence});
+    }
+  }
+  return unlogged.empty() ? history : with_each(history, TransactionSet(std::move(unlogged)));
+}
+
 bool are_harmless(const TransactionSet& errant, const Contender& server) {
   return has_each(
       server.has_local_tables ? with_each(server.harmless, originating_on(server.state, errant)) : server.harmless,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 
 #include "topology/recovery/choice.hpp"
@@ -33,6 +34,10 @@ struct UnflushedProcess {
 [[nodiscard]] bool has_each(const TransactionSet& set, const TransactionSet& transactions);
 // The union, with the last MariaDB GTID of each server id.
 [[nodiscard]] TransactionSet with_each(const TransactionSet& set, const TransactionSet& transactions);
+
+// The transactions of a master. MariaDB does not know who wrote those that it has applied without logging them, so they
+// count as those of `writer`, which may have been its master.
+[[nodiscard]] TransactionSet history_of(const Instance& master, std::uint32_t writer);
 
 // The latest writes to local tables count as harmless until they have been examined.
 [[nodiscard]] bool are_harmless(const TransactionSet& errant, const Contender& server);

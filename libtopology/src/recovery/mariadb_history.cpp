@@ -7,6 +7,7 @@
 #include "core/outside_channels.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
+#include "recovery/doubt.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 
@@ -200,7 +201,9 @@ class MariadbHistory final : public MasterHistory {
   }
 
   [[nodiscard]] bool is_pardoned(const MariadbGtid& gtid, const Contender& server) const {
-    return is_old(gtid, server) || others_have(gtid, server).value_or(known_.empty());
+    return is_old(gtid, server) || others_have(gtid, server).value_or(known_.empty()) ||
+           (lost_.instance != nullptr && sequence_of(mariadb_position(history_of(*lost_.instance, gtid.server_id)),
+                                                     gtid.domain, gtid.server_id) >= gtid.sequence);
   }
 
   // A co-master's last writes may not have reached the lost master.

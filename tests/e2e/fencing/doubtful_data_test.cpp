@@ -11,9 +11,10 @@ using sandbox::Flavour;
 // A pair with 50 rows.
 class Pair : public e2e::SupervisedCluster {
  public:
-  explicit Pair(Flavour flavour, e2e::Settings settings = {})
-      : SupervisedCluster({.flavour = flavour, .servers = 2, .semi_sync = sandbox::SemiSync::on},
-                          with_rejoin(std::move(settings))) {
+  explicit Pair(Flavour flavour, e2e::Settings settings = {}, std::vector<std::string> options = {})
+      : SupervisedCluster(
+            {.flavour = flavour, .servers = 2, .semi_sync = sandbox::SemiSync::on, .settings = std::move(options)},
+            with_rejoin(std::move(settings))) {
     for (int row = 1; row <= 50; ++row)
       (*this)[0].execute("INSERT INTO app.written VALUES (" + std::to_string(row) + ")");
     REQUIRE(catches_up(1, 0));
@@ -163,6 +164,18 @@ TEST_CASE("with MariaDB's default sync_binlog, a crash puts a master in doubt, b
   REQUIRE(shop.run({"rejoin", shop[0].endpoint(), "--force"}) == 0);
   REQUIRE(shop.catches_up(0, 1));
   CHECK(shop.shows("diverged"));
+}
+
+TEST_CASE("without log_slave_updates, only what an old master writes as a replica is errant") {
+  Pair shop(Flavour::mariadb, {}, {"log-slave-updates=OFF"});
+  REQUIRE(shop.run({"switchover", "shop", shop[1].endpoint()}) == 0);
+  shop[1].execute("INSERT INTO app.written VALUES (51), (52)");
+  REQUIRE(shop.catches_up(0, 1));
+  shop[0].execute("FLUSH PRIVILEGES");
+  REQUIRE(shop.is_ready());
+  shop[0].execute("DELETE FROM app.written WHERE number = 1");
+  shop[1].execute("INSERT INTO app.written VALUES (53)");
+  CHECK(shop.logs("have changed the table app.written"));
 }
 
 TEST_CASE("a successor that would refuse the master's clients prevents a failover") {

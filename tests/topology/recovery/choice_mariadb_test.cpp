@@ -52,6 +52,11 @@ TEST_CASE("What a server wrote while it was master is not held against it") {
     master.gtid_binlog_state = "0-2-50,0-1-99";
     replicas.lost.instance = std::make_shared<const topology::Instance>(master);
   }
+  SECTION("when the lost master has applied it without logging it") {
+    auto master = *replicas.master_had("0-1-100").lost.instance;
+    master.gtid_slave_pos = "0-3-60";
+    replicas.lost.instance = std::make_shared<const topology::Instance>(master);
+  }
   SECTION("when the others have it, too") {
     replicas.master_had("0-1-100").add(3, "0-1-100", logged("0-1-100,0-2-50"));
   }

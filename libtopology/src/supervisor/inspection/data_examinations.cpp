@@ -180,7 +180,7 @@ asio::awaitable<bool> DataExaminations::is_lacked_by_master(const Subject& subje
   const auto* const home = context_.keeper->record_of(subject.server->key);
   co_return seen && seen->check.last_check_valid && !seen->instance->read_only && home != nullptr &&
       home->second.last_writer() == subject.master && context_.activities.is_idle(home->first) &&
-      !recovery::has_each(recovery::logged_by(recovery::observed_state(*seen->instance)), subject.errant);
+      !recovery::has_each(recovery::history_of(*seen->instance, subject.server->server_id), subject.errant);
 }
 
 DataExaminations::Task DataExaminations::examine_errant(mysql::ServerControl& control, const Subject& subject) {
@@ -188,7 +188,7 @@ DataExaminations::Task DataExaminations::examine_errant(mysql::ServerControl& co
   const auto harmless = note_on(*context_.notes, server.key).harmless;
   const auto master = context_.keeper->last_probe(subject.master);
   const auto known = master && server.version.is_mariadb()
-                         ? recovery::with_each(harmless, recovery::logged_by(recovery::observed_state(*master)))
+                         ? recovery::with_each(harmless, recovery::history_of(*master, server.server_id))
                          : harmless;
   ErrantEvents events(server.version.flavour, subject.errant, known,
                       local_tables_of(*context_.store.annotations(), server.key));
