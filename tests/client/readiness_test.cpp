@@ -31,7 +31,8 @@ auto list(std::string_view first, std::string_view second = "") {
 TEST_CASE("a ready cluster is a line with its next master, and its weak points are below", "[client]") {
   CHECK(readiness_lines(list(ready)) ==
         "shop (db1:3306): ready, db2:3306 would take its master's place\n"
-        "  weakens: db1:3306: read_only is not in its option file -> add it\n");
+        "  weakens: db1:3306: read_only is not in its option file -> add it\n"
+        "The check ends at the publication. Whether proxies and clients reach a successor is not tested.\n");
   CHECK(readiness_lines({}).empty());
 }
 

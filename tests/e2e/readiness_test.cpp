@@ -87,7 +87,8 @@ TEST_CASE("A cluster whose servers are well kept is ready, and lacks only what s
   CHECK(contains(ready.output, "\n  health: notice; takes writes: yes; can fail over: yes; can switch over: yes; "));
   CHECK(contains(ready.output, "\n  weakens: " + master + ": no Durability is declared"));
   CHECK(contains(ready.output, "\n  unknown: " + master + ": it does not tell whether its option file has read_only"));
-  CHECK(e2e::occurrences(ready.output, "\n") == 4 + e2e::occurrences(ready.output, "\n  note: "));
+  CHECK(contains(ready.output, "\nThe check ends at the publication."));
+  CHECK(e2e::occurrences(ready.output, "\n") == 5 + e2e::occurrences(ready.output, "\n  note: "));
   CHECK(world.readiness({"-alias", "shop"}).output == ready.output);
   CHECK(world.readiness({"-i", master}).output == ready.output);
   const auto examined = world.doctor();

@@ -13,7 +13,7 @@ using e2e::Newcomer;
 using e2e::patience;
 
 void check_three_commands(sandbox::Flavour flavour) {
-  Newcomer user(flavour, {flavour == sandbox::Flavour::mariadb ? "log-slave-updates=OFF" : ""});
+  Newcomer user(flavour, {flavour == sandbox::Flavour::mariadb ? "log-slave-updates=OFF" : "", "sync-binlog=0"});
   auto& servers = user.cluster.servers;
   const auto accounts = [&] { return servers[0].query("SELECT COUNT(*) FROM mysql.user").scalar(); };
   const auto accounts_before = accounts();

@@ -413,11 +413,13 @@ TEST_CASE("A forced failover that is bound to be refused does not fence the mast
   failure.lost.last_seen = failover.state(0).executed;
   auto& candidate = failover.state(1);
   std::string refusal = "promotion-rule";
+  bool accepts_loss = false;
   SECTION("by a rule") {
     failure.replicas.front().rule = PromotionRule::must_not;
   }
   SECTION("for errant transactions") {
     refusal = "errant-transactions";
+    accepts_loss = true;
     candidate.server_uuid = "11111111-1111-1111-1111-111111111111";
     candidate.executed = candidate.received =
         candidate.executed.united(TransactionSet::parse(Flavour::mysql, candidate.server_uuid + ":1").value());
@@ -425,6 +427,7 @@ TEST_CASE("A forced failover that is bound to be refused does not fence the mast
   CHECK(failover.run().end == RecoveryEnd::no_successor);
   CHECK(failover.changes == 0);
   failure.policy.allow = {refusal};
+  failure.policy.accept_any_loss = accepts_loss;
   CHECK(failover.run().successor == db(1));
 }
 

@@ -405,7 +405,9 @@ TEST_CASE("Errant transactions are named for each replica that has some") {
   world.fleet["db2"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000002:1";
   CHECK(summary(world.readiness()) == "ready db3; weakens errant db2");
   world.fleet["db3"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000003:1";
-  CHECK(summary(world.readiness()) == "ready db2; weakens errant db2; weakens errant db3");
+  CHECK(summary(world.readiness()) ==
+        "not ready; prevents no-candidate db1; prevents excluded db2; prevents excluded db3; weakens errant db2; "
+        "weakens errant db3");
 }
 
 TEST_CASE("A cluster stays ready while only the master has been probed after its first transaction") {

@@ -263,6 +263,7 @@ TEST_CASE("On MariaDB a replica's own domain is not held against the successor, 
     replicas.add(number, "0-1-103," + std::to_string(number) + "-" + std::to_string(number) + "-7", [](Contender& db) {
       db.state.uptime = 1h;
       db.state.semi_sync.replica_status = true;
+      db.harmless = db.state.executed;
     });
   }
   auto changed = evidence();
@@ -272,6 +273,9 @@ TEST_CASE("On MariaDB a replica's own domain is not held against the successor, 
   changed.before = changed.after = replicas.contenders;
   changed.successor_set = mariadb("0-1-103,2-2-7");
   CHECK(certify(changed).verdict == CertificateVerdict::lossless);
+  auto unexamined = changed;
+  unexamined.before.front().harmless = unexamined.after.front().harmless = {};
+  CHECK(certify(unexamined).verdict == CertificateVerdict::unknown);
   after(changed, 3).received = mariadb("0-1-104,3-3-7");
   const auto certificate = certify(changed);
   CHECK(certificate.verdict == CertificateVerdict::bounded);

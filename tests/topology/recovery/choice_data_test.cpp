@@ -188,10 +188,12 @@ TEST_CASE("A lag beyond the limit is refused, and the override named") {
   CHECK(replicas.successor() == "db3");
 }
 
-TEST_CASE("Transactions of its own lower a replica's rank, and are named") {
+TEST_CASE("Transactions of its own exclude a replica unless they are harmless, and then lower its rank") {
   Replicas replicas;
   replicas.master_had(up_to(100));
   replicas.add(2, up_to(100) + "," + uuid(2) + ":1").add(3, up_to(99) + "," + uuid(3) + ":1");
+  CHECK(replicas.successor().empty());
+  replicas.contenders.front().harmless = mysql(uuid(2) + ":1");
   CHECK(replicas.successor() == "db2");
   CHECK(replicas.reason(2).ends_with("has 1 transaction that db1:3306 never had: " + uuid(2) + ":1"));
   replicas.add(4, up_to(99));

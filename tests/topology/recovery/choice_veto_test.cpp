@@ -135,15 +135,12 @@ TEST_CASE("What loses no data lowers a replica's rank, and is no veto") {
   const std::vector<Veto> drawbacks{
       {"it leaves out what it replicates", [](Contender& db) { db.state.log_replica_updates = false; },
        "log_replica_updates is off"},
-      {"it wrote by itself",
-       [](Contender& db) { db.state.received = db.state.executed = mysql(all + "," + uuid(2) + ":1-3"); },
+      {"it wrote by itself, and changed no row",
+       [](Contender& db) { db.harmless = db.state.received = db.state.executed = mysql(all + "," + uuid(2) + ":1-3"); },
        "has 3 transactions that db1:3306 never had: " + uuid(2) + ":1-3"},
       {"most others cannot follow its version",
        [](Contender& db) { db.state.version = topology::parse_server_version("8.4.3", "MySQL"); },
        "is MySQL 8.4, which 2 of the 2 other replicas could not replicate from"},
-      {"it filters its binary log",
-       [](Contender& db) { remeasure(db, [](auto& it) { it.binlog_filters = "binlog_do_db=old"; }); },
-       "would not log all writes: it has binlog_do_db=old"},
       {"it has another source", [](Contender& db) { db.state.channels.emplace_back().source = key("blog"); },
        "replicates from 2 sources"},
   };
@@ -156,6 +153,14 @@ TEST_CASE("What loses no data lowers a replica's rank, and is no veto") {
     replicas.policy.requested = key("db2");
     CHECK(replicas.successor() == "db2");
   }
+}
+
+TEST_CASE("A replica that filters its binary log is not promoted, even on request") {
+  auto replicas = three_replicas();
+  remeasure(replicas.contenders.front(), [](auto& it) { it.binlog_filters = "binlog_do_db=old"; });
+  CHECK(replicas.reason(2) == "would not log all writes: it has binlog_do_db=old");
+  replicas.policy.requested = key("db2");
+  CHECK(replicas.successor().empty());
 }
 
 TEST_CASE("Filters that the master had too are no veto") {
