@@ -28,7 +28,8 @@ exist; a later file overrides an earlier one. Most deployments need only the key
 - A key that does not begin with a letter, such as `"#"`, or that contains *comment*, is a comment.
 - A secret can be `${NAME}`, an environment variable, or `${file:/path}`, a file's content without its final line break.
   Unless the key needs a restart, the file is read again every second.
-- A credentials file is a MySQL option file. Its `user` and `password` in `[client]` override the configuration.
+- A credentials file is a MySQL option file. Its `user` and `password` in `[client]` or `[client-mariadb]` override the configuration.
+- Files are UTF-8, or UTF-16 with a byte order mark. A secret in the configuration file must be valid UTF-8; `${file:/path}` keeps other bytes.
 - Regular expressions have the RE2 syntax, and match anywhere in the text unless anchored.
 - A reload, by SIGHUP or `orchestrator-client reload`, gives the same values as a restart, so a removed key returns to
   its default. After an error, nothing changes. **Keys marked † need a restart.**

@@ -1,5 +1,4 @@
 // Points one replica at a source whose position is known.
-#include "cluster/readings.hpp"
 #include "engine/waits.hpp"
 #include "operations/moves.hpp"
 
@@ -71,10 +70,17 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
   auto done = Result<void>();
   const auto flavour = replica.state.version.flavour;
   Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
-  const auto source = cluster::last_probe(*operation.topology, operation.source_of(channel).key());
-  const bool is_master_unreachable = !source.is_current && source.state && source.state->channels.empty();
-  if ((flavour == Flavour::mariadb || operation.row->kind == Kind::takeover || is_master_unreachable) &&
-      !target.state.channels.empty()) {
+  auto& source = operation.source_of(channel);
+  const bool is_below_replica = !target.state.channels.empty();
+  bool needs_target = is_below_replica && (flavour == Flavour::mariadb || operation.row->kind == Kind::takeover);
+  if (is_below_replica && !needs_target && source.instance != nullptr && !source.instance->is_replica() &&
+      !target.state.received.contains(replica.state.received)) {
+    if (!source.is_read() && !source.has_failed()) {
+      [[maybe_unused]] const auto read = co_await source.read();
+    }
+    needs_target = source.has_failed();
+  }
+  if (needs_target) {
     if (operation.row->kind == Kind::takeover) {
       done = co_await await_target(operation, replica, channel.name, target);
     } else {

@@ -197,7 +197,8 @@ TEST_CASE("Transactions of its own exclude a replica unless they are harmless, a
   CHECK(replicas.successor() == "db2");
   CHECK(replicas.reason(2).ends_with("has 1 transaction that db1:3306 never had: " + uuid(2) + ":1"));
   replicas.add(4, up_to(99));
-  CHECK(replicas.successor() == "db2");  // only it has the last one
+  CHECK(replicas.successor() == "db4");
+  CHECK(replicas.choose().catch_up_from == key("db2"));  // only it has the last one
   replicas.add(5, up_to(100));
   CHECK(replicas.successor() == "db5");
 }
