@@ -1,6 +1,7 @@
 // Finds out whether the data of a member is in doubt, and stores that in its note.
 #pragma once
 
+#include "engine/server.hpp"
 #include "supervisor/state/context.hpp"
 
 namespace topology::supervisor {
