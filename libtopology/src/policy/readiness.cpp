@@ -363,6 +363,10 @@ class Assessment {
     return choice_.successor ? Severity::weakens : Severity::prevents;
   }
 
+  [[nodiscard]] bool is_needed_for_proof(const Node& node) const {
+    return rules_of(result_.durability).needs_proof && verdict_on(node) != nullptr && recovery::is_acknowledging(node);
+  }
+
   [[nodiscard]] bool follows_by_markers(const Node& node) const {
     const auto* const instance = node.instance();
     return facts_.policy.recovery.pseudo_gtid.is_marker && instance != nullptr && !instance->version.is_mariadb() &&
@@ -392,6 +396,7 @@ class Assessment {
                                .master = *master_.instance(),
                                .settings = settings_of(node.key()),
                                .if_unfit = if_unfit(node),
+                               .is_needed_for_proof = is_needed_for_proof(node),
                                .failover_time = time_to_replace_silent_master + patience,
                                .follows_by_markers = follows_by_markers(node),
                                .master_settings = settings_of(master_.key()),
@@ -457,7 +462,9 @@ class Assessment {
     const auto asked = facts_.settings.find(node.key());
     if (const auto* const refused = facts_.refused_login(node.key())) {
       // A recovery gives up no living replica unread, but it can read one through the detector's connection.
-      const bool is_needed = verdict_on(node) != nullptr && (!refused->has_held_session || !choice_.successor);
+      // If it is silent, it cannot be the source of a commit that it alone has acknowledged.
+      const bool is_needed = verdict_on(node) != nullptr && (!refused->has_held_session || !choice_.successor ||
+                                                             (refused->is_silent && is_needed_for_proof(node)));
       add(is_needed ? Severity::prevents : Severity::weakens, Kind::login_refused, node.key(),
           (refused->is_silent ? "it answers on open connections, but a recovery could not log in: "
                               : "a recovery could not log in: ") +

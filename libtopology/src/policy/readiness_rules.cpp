@@ -29,7 +29,9 @@ std::optional<Point> missing_grants(const JudgedServer& server) {
   if (server.settings == nullptr || server.settings->missing_grants.empty()) {
     return std::nullopt;
   }
-  const auto severity = server.settings->may_promote ? Severity::weakens : server.if_unfit.value_or(Severity::weakens);
+  // A silent master is not replaced until the receivers that acknowledge its commits have been stopped.
+  const auto if_unfit = server.is_needed_for_proof ? Severity::prevents : server.if_unfit.value_or(Severity::weakens);
+  const auto severity = server.settings->may_promote ? Severity::weakens : if_unfit;
   return point(severity, Kind::missing_grants, "the orchestrator's account lacks privileges",
                join(server.settings->missing_grants, "; "));
 }

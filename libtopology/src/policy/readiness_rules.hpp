@@ -18,6 +18,7 @@ struct JudgedServer {
   const mysql::FailoverSettings* settings = nullptr;  // null when they are not known
   // What it means when this one cannot be promoted: `prevents` when nobody can; nothing when nobody wants it to be.
   std::optional<ReadinessPoint::Severity> if_unfit{};
+  bool is_needed_for_proof = false;            // it acknowledges commits under `wait`
   std::chrono::milliseconds failover_time{0};  // until a master that is merely silent has been replaced
   bool follows_by_markers = false;             // it has no GTIDs, and a failover would use Pseudo-GTID
   const mysql::FailoverSettings* master_settings = nullptr;

@@ -192,6 +192,18 @@ TEST_CASE("a successor that would refuse the master's clients prevents a failove
   CHECK(shop.is_ready());
 }
 
+TEST_CASE("an account that the successor lacks is named") {
+  Pair shop(GENERATE(Flavour::mariadb, Flavour::mysql));
+  shop[0].execute("GRANT SELECT ON mysql.user TO '" + sandbox::recovery_account().name + "'@'%'");
+  REQUIRE(shop.catches_up(1, 0));
+  const auto readiness = [&] { return shop.server().client({"failover-readiness"}).output; };
+  CHECK_THAT(readiness(), !Contains("are missing there"));
+  auto session = shop[0].connect(sandbox::root_account());
+  session.execute("SET sql_log_bin = 0");
+  session.execute("CREATE USER till IDENTIFIED BY 'Till-pass-1'");
+  CHECK_THAT(readiness(), Contains("are missing there, or have another password: till@%"));
+}
+
 TEST_CASE("a hook that cannot veto delays a failover by seconds only") {
   Pair shop(Flavour::mariadb, {{"OnFailureDetectionProcesses", R"(["exec sleep 600"])"}});
   shop[0].kill();

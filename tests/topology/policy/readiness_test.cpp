@@ -539,6 +539,23 @@ TEST_CASE("A replica that accepts no new login is not the successor, and is read
         "not ready; prevents no-candidate db1; prevents login-refused db2; prevents login-refused db3");
 }
 
+TEST_CASE("Under wait, a semi-sync replica that a recovery could not use prevents a failover") {
+  World world;
+  world.configuration.recovery.clusters = {{.match = "*", .durability = topology::Durability::wait}};
+  world.use_semi_sync();
+  const bool acknowledges = GENERATE(false, true);
+  world.fleet["db2"].semi_sync.replica_status = acknowledges;
+  const std::string severity = acknowledges ? "prevents " : "weakens ";
+  SECTION("for lack of privileges") {
+    world.lacks_privileges("db2");
+    CHECK_THAT(summary(world.readiness()), Catch::Contains(severity + "missing-grants db2"));
+  }
+  SECTION("for lack of a new connection") {
+    world.refused_logins = {{.server = key("db2"), .error = "timed out", .is_silent = true, .has_held_session = true}};
+    CHECK_THAT(summary(world.readiness()), Catch::Contains(severity + "login-refused db2"));
+  }
+}
+
 TEST_CASE("A safety setting without its input is reported") {
   const auto place = [](World& world) {
     world.configuration.recovery.prevent_cross_data_center = true;
