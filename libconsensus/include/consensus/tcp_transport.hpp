@@ -54,6 +54,9 @@ struct TcpTransportOptions {
   // For people: a caller, named by its host, was turned away, or a peer, named by its member name, could not be
   // reached or was lost. Called each time, so the same may come again and again. Must not block or call back.
   std::function<void(const std::string& with, const Error&)> on_trouble{};
+  // Keeps this node's id from callers that do not name it. They can then send only requests, which the handler may
+  // refuse, and no message or snapshot. TcpTls::certificate_name of such a caller gets the id without its incarnation.
+  bool hides_incarnation = false;
 };
 
 // How it stands with one peer.
@@ -101,6 +104,8 @@ class TcpTransport final : public Transport {
   [[nodiscard]] boost::asio::awaitable<void> stop() override;
 
   [[nodiscard]] std::string address() const override;
+  // Whether that node accepts a connection at the address within the timeout. It is asked nothing.
+  [[nodiscard]] boost::asio::awaitable<bool> listens_at(NodeId node, std::string address, Duration timeout);
   // Sorted by id.
   [[nodiscard]] std::vector<LinkStatus> peers() const;
   // Why the last caller was turned away or cut off, if there was one.

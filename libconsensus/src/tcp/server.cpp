@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "consensus/node.hpp"
 #include "net/as_result.hpp"
 #include "net/resolve.hpp"
 #include "tcp/address.hpp"
@@ -140,8 +141,13 @@ awaitable<Result<wire::Hello>> Server::meet(ChannelPtr channel) {
   if (frame->kind != wire::FrameKind::hello) co_return make_error(Errc::malformed, "a connection without a hello");
   auto hello = wire::decode_hello(frame->content);
   if (!hello) co_return hello.error();
-  const auto welcome = wire::answer(*hello, hub_->options.group, hub_->self);
+  const bool hides = hub_->options.hides_incarnation && hello->to != hub_->self;
+  const NodeId shown = hides ? NodeId(std::string(member_name(hub_->self))) : hub_->self;
+  const auto welcome = wire::answer(*hello, hub_->options.group, shown);
   if (!welcome) co_return welcome.error();
+  if (hides && hello->purpose != wire::Purpose::requests) {
+    co_return make_error(Errc::incompatible, "messages and snapshots must name the member that they are for");
+  }
   if (hub_->options.tls) {
     const auto verified = verify_member(channel->tls(), *hub_->options.tls, hello->from);
     if (!verified) co_return verified.error();

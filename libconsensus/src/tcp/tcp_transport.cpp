@@ -166,6 +166,13 @@ awaitable<Result<void>> try_tcp_peer(Runtime& runtime, TcpTransportOptions optio
   co_return Result<void>();
 }
 
+awaitable<bool> TcpTransport::listens_at(NodeId node, std::string address, Duration timeout) {
+  tcp::Destination destination{wire::Purpose::requests, std::move(address), std::move(node)};
+  const auto opened = co_await tcp::open_channel(parts_->hub, std::move(destination), timeout);
+  if (opened) (*opened)->close(make_error(Errc::stopped, "it was only tried"));
+  co_return opened.has_value();
+}
+
 std::string TcpTransport::address() const {
   return parts_->hub->options.address;
 }

@@ -27,6 +27,7 @@ state::KeyValue api_token_row(const ApiToken& token) {
   out.key("clusters").text(token.clusters).key("created_by").text(token.created_by);
   out.key("created_at").number(token.created_at.time_since_epoch().count());
   out.key("expires_at").number(token.expires_at.time_since_epoch().count());
+  if (token.restoration) out.key("restoration").text(*token.restoration);
   return {std::string(api_token_rows) + token.name, out.end_object().take()};
 }
 
@@ -47,10 +48,22 @@ std::optional<ApiToken> parse_api_token_row(const state::KeyValue& row) {
                     text("clusters"),
                     text("created_by"),
                     time("created_at"),
-                    time("expires_at")};
+                    time("expires_at"),
+ value.as_object().contains("restoration") ? std::optional(text("restoration")) : std::nullopt};
   } catch (const std::exception&) {
     return std::nullopt;
   }
+}
+
+std::string_view why_invalid(const ApiToken& token, const ApiServices& services) {
+  if (services.now() >= token.expires_at) {
+    return "it has expired";
+  }
+  if (token.created_by.empty() && services.settings()->authentication != http::AuthenticationMethod::none) {
+    return "it was created without authentication";
+  }
+  const bool is_restored = token.restoration && *token.restoration != services.restoration();
+  return is_restored ? "it may have been revoked before the state was restored" : "";
 }
 
 bool is_among_clusters(const topology::Cluster& cluster, const std::string& pattern) {
@@ -58,7 +71,7 @@ bool is_among_clusters(const topology::Cluster& cluster, const std::string& patt
   return whole && (whole->matches(cluster.alias) || whole->matches(cluster.name));
 }
 
-boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(std::shared_ptr<const ApiServices> services,
+boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(const ApiServices& services,
                                                                        std::string token) {
   const auto rest = token.substr(std::min(token.size(), http::api_token_prefix.size()));
   const auto name = rest.substr(0, rest.rfind('_'));
@@ -66,18 +79,19 @@ boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(std::shar
     co_return std::nullopt;
   }
   state::KeyValue row{std::string(api_token_rows) + name, ""};
-  const auto stored = co_await services->operators.stored_value(row.key);
+  const auto stored = co_await services.operators.stored_value(row.key);
   row.value = stored ? stored->value_or("") : "";
   const auto known = parse_api_token_row(row);
   const auto digest = digest_of(token);
   if (!known || known->digest.size() != digest.size() ||
-      CRYPTO_memcmp(known->digest.data(), digest.data(), digest.size()) != 0 || services->now() >= known->expires_at) {
+      CRYPTO_memcmp(known->digest.data(), digest.data(), digest.size()) != 0 || !why_invalid(*known, services).empty()) {
     co_return std::nullopt;
   }
   http::Identity holder;
   holder.user = "token:" + name;
   holder.role = known->role;
   holder.clusters = known->clusters;
+  holder.is_anonymous = known->created_by.empty();
   co_return holder;
 }
 

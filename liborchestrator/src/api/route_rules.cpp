@@ -219,6 +219,7 @@ http::Route RouteTable::checked(std::string_view signature, http::Route route) c
   route.scope = rule.kind == RuleKind::fleet_wide ? http::Scope::fleet : scope_of(signature, route);
   route.audit = route.effect == http::Effect::writes ? rule.audit : not_audited;
   route.handles_head = rule.kind == RuleKind::recovery;
+  route.is_public = rule.kind == RuleKind::session;
   // A tag that is too long can still be removed.
   const RequestChecks checks{.acts = route.acts(),
                              .refuses_dry_run = route.acts() && is_listed && rule.kind != RuleKind::recovery &&

@@ -89,6 +89,14 @@ class RouteTable {
   void read(std::string_view pattern, Function handler, http::Answers answers = http::Answers::leader) {
     add(pattern, http::Access::anyone, http::Effect::reads, sync(std::move(handler)), answers);
   }
+  // The same for what load balancers ask, which other hosts may do without a token.
+  template <class Function>
+  void health_check(std::string_view pattern, Function handler, http::Answers answers = http::Answers::leader) {
+    auto route = checked(
+        pattern, {base_ + std::string(pattern), Access::anyone, Effect::reads, sync(std::move(handler)), answers});
+    route.is_public = true;
+    router_.add(std::move(route));
+  }
   // The same for what not everybody may see.
   template <class Function>
   void read_authorized(std::string_view pattern, Function handler) {

@@ -155,6 +155,8 @@ struct ApiServices {
   // Never null; asked at each request.
   std::function<std::shared_ptr<const ApiSettings>()> settings = [] { return std::make_shared<const ApiSettings>(); };
   std::function<GroupStatus()> group = [] { return group_of_one("", "", ""); };
+  // The group's id if `restore` or `refound` has founded it, and "" otherwise.
+  std::function<std::string()> restoration = [] { return std::string(); };
   // Why the server is not healthy (its state cannot be written …); "" when it is. Must not block.
   std::function<std::string()> trouble = [] { return std::string(); };
   struct Reloaded {

@@ -46,14 +46,15 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
   const bool is_open = access.method == AuthenticationMethod::none;
   const bool is_proxy = access.method == AuthenticationMethod::proxy;
   if (is_open && (!access.user.empty() || !access.password.empty())) {
-    advise(advice, "HTTPAuthUser", "is ignored without AuthenticationMethod: anybody may make changes");
+    advise(advice, "HTTPAuthUser", "is ignored with AuthenticationMethod none: anybody may make changes");
   }
-  // A browser on this machine reaches a loopback address too, and a page can set the proxy's headers itself.
-  if ((is_open || is_proxy) && served.listen_socket.empty() && !configuration.api_tls.use_mutual_tls &&
-      served.allowed_hosts.empty()) {
+  if (is_open && served.listen_socket.empty() && !configuration.api_tls.use_mutual_tls && served.allowed_hosts.empty()) {
     advise(advice, "HTTPAllowedHosts",
            "is not set, and no password is required: a web page can control this server through DNS rebinding, even "
            "on a loopback address; list the host names that clients use, or [\"localhost\"]");
+  }
+  if (needs_note_on_other_hosts(configuration)) {
+    advise(advice, "AuthenticationMethod", std::string(note_on_other_hosts));
   }
   const bool is_everybody = std::ranges::find(access.power_users, "*") != access.power_users.end();
   if (!access.power_groups.empty() && is_everybody && access.groups_header.empty()) {
@@ -66,7 +67,7 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
     advise(advice, "AuthGroupsHeader", "is not set, so AuthAdminGroups and AuthOperatorGroups are ignored");
   }
   const auto& raft = configuration.raft;
-  if (raft.enabled && !raft.ssl_ca_file.empty() && raft.ssl_valid_names.empty()) {
+  if (is_open && raft.enabled && !raft.ssl_ca_file.empty() && raft.ssl_valid_names.empty()) {
     advise(advice, "RaftSSLValidNames",
            "is not set: anyone with a certificate that RaftSSLCAFile accepts can join the group, and read and change "
            "its state; list the names in the nodes' certificates");
@@ -77,6 +78,13 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
 }
 
 }  // namespace
+
+bool needs_note_on_other_hosts(const Configuration& configuration) {
+  const auto& address = configuration.http.listen_address;
+  const bool is_loopback = address.starts_with("127.") || address.starts_with("localhost:") || address.starts_with("[::1]");
+  return configuration.authentication.method == AuthenticationMethod::local && !configuration.api_tls.use_mutual_tls &&
+         (!is_loopback || !configuration.http.listen_socket.empty());
+}
 
 Diagnostics advice_on(const Configuration& configuration) {
   Diagnostics advice;

@@ -92,7 +92,7 @@ struct Spelling {
 };
 
 constexpr std::array authentication_methods = {
-    Spelling{AuthenticationMethod::none, ""},       Spelling{AuthenticationMethod::basic, "basic"},
+    Spelling{AuthenticationMethod::local, ""}, Spelling{AuthenticationMethod::none, "none"},      Spelling{AuthenticationMethod::basic, "basic"},
     Spelling{AuthenticationMethod::multi, "multi"}, Spelling{AuthenticationMethod::proxy, "proxy"},
     Spelling{AuthenticationMethod::token, "token"}, Spelling{AuthenticationMethod::oauth, "oauth"},
 };

@@ -36,7 +36,7 @@ ORCHESTRATOR_CODEC(Patterns, "list of regular expressions", 0, 0);
 ORCHESTRATOR_CODEC(ClusterAliases, "object: regular expression → alias", 0, 0);
 ORCHESTRATOR_CODEC(NamesByAlias, "object: alias → name", 0, 0);
 ORCHESTRATOR_CODEC(AddressFamily, "IPv4 or IPv6", 0, 0);
-ORCHESTRATOR_CODEC(AuthenticationMethod, "\"\", basic, multi, proxy, token or oauth", 0, 0);
+ORCHESTRATOR_CODEC(AuthenticationMethod, "\"\", none, basic, multi, proxy, token or oauth", 0, 0);
 ORCHESTRATOR_CODEC(LogFormat, "text or json", 0, 0);
 ORCHESTRATOR_CODEC(BackendKind, "sqlite or mysql", 0, 0);
 ORCHESTRATOR_CODEC(ConsulScheme, "http or https", 0, 0);

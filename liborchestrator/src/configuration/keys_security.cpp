@@ -25,10 +25,11 @@ constexpr Field auth = field<&Configuration::authentication, M>;
 constexpr Key authentication_keys[] = {
     Key{"ReadOnly", auth<&AuthenticationSettings::read_only>, "Refuse every request that would change something."},
     Key{"StrictAuthorization", auth<&AuthenticationSettings::strict>,
-        "Tags, snapshots and submit-masters-to-kv-stores also need the right to make changes."},
+        "Tags, snapshots and submit-masters-to-kv-stores need the right to make changes."},
     Key{"AuthenticationMethod", auth<&AuthenticationSettings::method>,
-        "basic has one account; multi adds the user readonly with any password; proxy trusts a header; token uses "
-        "access tokens; oauth is refused."}
+        "If empty, root and the node's user on its host may do everything, other local users may read, and other hosts "
+        "need a token. none admits everybody; basic has one account; multi adds the user readonly with any password; "
+        "proxy trusts a header; token lets everybody read; oauth is refused."}
         .restart(),
     Key{"OAuthClientId", auth<&AuthenticationSettings::oauth_client_id>,
         "OAuth is not supported; use an authenticating proxy."}
@@ -43,7 +44,7 @@ constexpr Key authentication_keys[] = {
     Key{"HTTPAuthPassword", auth<&AuthenticationSettings::password>, "Its password."},
     Key{"AuthUserHeader", auth<&AuthenticationSettings::user_header>, "Header with the user's name for proxy."},
     Key{"PowerAuthUsers", auth<&AuthenticationSettings::power_users>,
-        "Users that may change something under proxy; \"*\" is everybody."},
+        "Users that may change something under proxy; \"*\" is every user that the proxy names."},
     Key{"PowerAuthGroups", auth<&AuthenticationSettings::power_groups>,
         "Unix groups whose members may change something under proxy."},
     Key{"AuthGroupsHeader", auth<&AuthenticationSettings::groups_header>,

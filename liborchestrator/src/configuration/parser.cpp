@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json.hpp>
 #include <optional>
 #include <set>
@@ -78,6 +79,11 @@ bool is_same_value(const MemberPlace& one, const MemberPlace& other) {
 bool says_nothing(std::string_view printed) {
   return printed == "\"\"" || printed == "0" || printed == "false";
 }
+
+// If one of these is misspelled and ignored, more people have access than was meant.
+constexpr auto access_keys = std::to_array<std::string_view>(
+    {"AuthenticationMethod", "AuthGroupsHeader", "AuthUserHeader", "HTTPAllowedHosts", "HTTPAuthPassword", "HTTPAuthUser",
+     "PowerAuthGroups", "PowerAuthUsers", "RaftSSLValidNames", "ReadOnly", "SSLValidOUs", "UseMutualTLS", "UseSSL"});
 
 // More than these in one file are counted, not listed: it is hardly a configuration file.
 constexpr std::size_t most_unknown_names = 50;
@@ -240,6 +246,9 @@ class FileReader {
       return report(Severity::warning, member.name, member.offset, "no longer exists and is ignored");
     }
     const auto nearest = nearest_key(member.name);
+    if (std::ranges::count(access_keys, nearest) > 0) {
+      return report(Severity::error, member.name, member.offset, fmt::format("unknown; did you mean {}?", nearest));
+    }
     report(Severity::warning, member.name, member.offset,
            nearest.empty() ? std::string("unknown and ignored")
                            : fmt::format("unknown and ignored; did you mean {}?", nearest));

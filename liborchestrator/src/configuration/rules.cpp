@@ -99,15 +99,22 @@ class Rules {
   }
 
   void check_authentication() {
-    const auto& settings = values_.authentication;
+    auto& settings = values_.authentication;
+    // The operators call the API from other pods, without credentials.
+    if (settings.method == AuthenticationMethod::local && values_.general.profile == Profile::kubernetes_operator) {
+      settings.method = AuthenticationMethod::none;
+    }
     switch (settings.method) {
+      case AuthenticationMethod::local:
+        if (!settings.password.empty()) error("HTTPAuthPassword", "has no effect without AuthenticationMethod; set that to basic, or remove the password");
+        break;
       case AuthenticationMethod::none:
       case AuthenticationMethod::token:
         break;
       case AuthenticationMethod::basic:
       case AuthenticationMethod::multi:
         if (settings.user.empty()) error("HTTPAuthUser", "is needed by AuthenticationMethod basic and multi");
-        if (settings.password.empty()) warning("HTTPAuthPassword", "is empty: everybody who knows the user is let in");
+        if (settings.password.empty()) error("HTTPAuthPassword", "is needed by AuthenticationMethod basic and multi");
         break;
       case AuthenticationMethod::proxy:
         if (settings.user_header.empty()) error("AuthUserHeader", "is needed by AuthenticationMethod proxy");

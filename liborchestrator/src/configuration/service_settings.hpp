@@ -69,6 +69,7 @@ struct ApiTlsSettings {
 };
 
 enum class AuthenticationMethod {
+  local,  // not set
   none,
   basic,
   multi,
@@ -79,7 +80,7 @@ enum class AuthenticationMethod {
 
 struct AuthenticationSettings {
   bool read_only = false;
-  AuthenticationMethod method = AuthenticationMethod::none;
+  AuthenticationMethod method = AuthenticationMethod::local;
   std::string oauth_client_id;
   Secret oauth_client_secret;
   Strings oauth_scopes;
@@ -91,7 +92,7 @@ struct AuthenticationSettings {
   std::string groups_header;
   Strings admin_groups;
   Strings operator_groups;
-  bool strict = false;
+  bool strict = true;
   std::chrono::seconds token_use_expiry{60};
   std::chrono::minutes token_expiry{1440};
 };

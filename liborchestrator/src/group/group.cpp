@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -76,6 +77,7 @@ class Group::Impl : public std::enable_shared_from_this<Impl> {
   // Zero from the moment at which leadership is lost until the owner has been told of the next term that it leads in.
   [[nodiscard]] Term leading_term() const;
   [[nodiscard]] GroupStatus status() const;
+  [[nodiscard]] const GroupOptions& options() const { return options_; }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -270,6 +272,24 @@ bool Group::leads() const {
 
 GroupStatus Group::status() const {
   return impl_->status();
+}
+
+const std::string& Group::api_key() const {
+  return impl_->options().api_key;
+}
+
+std::string Group::api_key_of(std::string_view member) const {
+  const auto members = status().members;
+  const auto found = std::ranges::find(members, member, &GroupMember::name);
+  return found == members.end() ? std::string() : found->api_key;
+}
+
+bool Group::admits_anybody() const {
+  return impl_->options().admits_anybody;
+}
+
+asio::awaitable<void> Group::invite(std::vector<std::string> addresses) {
+  return impl_->call(impl_->participant().invite(std::move(addresses)));
 }
 
 asio::awaitable<Result<void>> Group::yield(std::string to, milliseconds patience) {

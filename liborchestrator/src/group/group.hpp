@@ -31,6 +31,7 @@ struct OtherServer {
   std::string uri;  // "http://host:port"
   std::chrono::system_clock::time_point since;
   std::string trouble;  // why this is not known for certain; "" when it is
+  std::string api_key{};
 };
 
 // The addresses that the configuration names, each "host:port".
@@ -52,6 +53,10 @@ struct GroupOptions {
   ConfiguredAddresses configured;              // where a member looks for moved members and for other groups
   // The leader removes a voter that has been silent for so long once its replacement votes. Zero: never.
   milliseconds remove_silent_after{0};
+  // Otherwise only members may call, and the nodes that listen at a configured or invited address.
+  bool admits_anybody = true;
+  // A secret of this process, which the members learn. They present it to this node's API.
+  std::string api_key;
 
   // For a node without others whose state is in a database that other servers may take over.
   std::uint64_t state_term = 0;  // see StateOwnership; 0: nobody else can have it
@@ -71,6 +76,7 @@ struct GroupMember {
   // Time since its last message, at most since this node became the leader. Only the leader knows.
   std::optional<milliseconds> silent_for{};
   bool is_low_on_space = false;  // for its log; only the leader knows
+  std::string api_key{};         // "" until it has told this node
 
   friend bool operator==(const GroupMember&, const GroupMember&) = default;
 };
@@ -169,6 +175,12 @@ class Group {
   // may go on believing that it leads; false also when no majority says so within the patience.
   [[nodiscard]] boost::asio::awaitable<bool> still_leads(milliseconds patience);
   [[nodiscard]] GroupStatus status() const;
+  // See GroupOptions::api_key. That of another member is "" until it is known.
+  [[nodiscard]] const std::string& api_key() const;
+  [[nodiscard]] std::string api_key_of(std::string_view member) const;
+  [[nodiscard]] bool admits_anybody() const;
+  // Replaces the addresses whose nodes may join although the configuration does not name them.
+  [[nodiscard]] boost::asio::awaitable<void> invite(std::vector<std::string> addresses);
 
   // Leader only: hands leadership to the member whose name or address contains the text, or to the best one.
   [[nodiscard]] boost::asio::awaitable<Result<void>> yield(std::string to, milliseconds patience);

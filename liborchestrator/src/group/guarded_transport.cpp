@@ -65,8 +65,19 @@ asio::awaitable<Result<std::string>> GuardedTransport::request(std::string addre
 
 asio::awaitable<Result<std::string>> GuardedTransport::on_request(NodeId from, std::string request) {
   if (const auto caller = decode_identity(request)) {
+    if (hooks_.admits && !knows_of(*caller, hooks_.identity())) co_return encode(without_secrets(hooks_.identity()));
     hooks_.on_caller(*caller);
     co_return encode(hooks_.identity());
+  }
+  if (hooks_.admits) {
+    auto asking = hooks_.admits(from);
+    const bool is_admitted = co_await std::move(asking);
+    if (!is_admitted) {
+      co_return make_error(Errc::connection_failed,
+                           "the node at " + hooks_.identity().address +
+                               " admits only nodes that it can reach at an address in its RaftNodes; add this node there, "
+                               "or run raft-add-peer with this node's address");
+    }
   }
   Result<std::string> answer = co_await handler_->on_request(std::move(from), std::move(request));
   co_return answer;

@@ -19,9 +19,13 @@ namespace orchestrator::group {
 // an address, where a node of another group may listen by now and would admit or remove a member.
 class GuardedTransport final : public consensus::Transport, private consensus::TransportHandler {
  public:
+  using Admits = std::function<boost::asio::awaitable<bool>(consensus::NodeId caller)>;
   struct Hooks {
     std::function<NodeIdentity()> identity;              // of this node
     std::function<void(const NodeIdentity&)> on_caller;  // must not block
+    // Whether a caller's requests are answered; empty for all. With it, only callers that know an id of this group
+    // learn the others, because an id admits its holder.
+    Admits admits{};
   };
 
   GuardedTransport(consensus::Runtime& runtime, std::unique_ptr<consensus::Transport> inner, Hooks hooks)

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "consensus/node.hpp"
 #include "state/bytes.hpp"
 
 namespace orchestrator::group {
@@ -39,6 +40,22 @@ Relation relation_of(const NodeIdentity& other, const NodeIdentity& self) {
   return has_replaced(self.group, other) ? Relation::predecessor : Relation::foreign;
 }
 
+bool knows_of(const NodeIdentity& other, const NodeIdentity& self) {
+  return overlap(known_ids(other), known_ids(self)) || overlap(other.group.former_members, known_ids(self));
+}
+
+NodeIdentity without_secrets(NodeIdentity identity) {
+  const auto hide = [](NodeId& id) { id = NodeId(std::string(member_name(id))); };
+  hide(identity.id);
+  hide(identity.leader);
+  for (Member& voter : identity.configuration.voters) hide(voter.id);
+  identity.configuration.learners.clear();
+  identity.group.former_members.clear();
+  identity.group.removed_members.clear();
+  identity.api_key.clear();
+  return identity;
+}
+
 std::string encode(const NodeIdentity& identity) {
   std::string bytes(identity_header);
   state::append_text(bytes, identity.id.name());
@@ -50,6 +67,7 @@ std::string encode(const NodeIdentity& identity) {
   state::append_number(bytes, identity.is_configuration_committed ? 1 : 0);
   state::append_number(bytes, identity.last_term.value());
   state::append_number(bytes, identity.last_index.value());
+  state::append_text(bytes, identity.api_key);
   return bytes;
 }
 
@@ -72,6 +90,7 @@ std::optional<NodeIdentity> decode_identity(std::string_view bytes) {
   identity.last_term = Term(reader.number());
   identity.last_index = Index(reader.number());
   if (!reader.ok()) return std::nullopt;
+  identity.api_key = reader.text();  // 0.7 sends none
   return identity;
 }
 

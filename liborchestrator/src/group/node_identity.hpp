@@ -22,6 +22,7 @@ struct NodeIdentity {
   bool is_configuration_committed = false;
   consensus::Term last_term;  // of its log
   consensus::Index last_index;
+  std::string api_key{};  // see GroupOptions
 
   friend bool operator==(const NodeIdentity&, const NodeIdentity&) = default;
 };
@@ -38,6 +39,11 @@ enum class Relation {
 // Names prove nothing. A member id contains the random incarnation of a log, so two configurations that share an id
 // belong to one group, even one that has no group id yet.
 [[nodiscard]] Relation relation_of(const NodeIdentity& other, const NodeIdentity& self);
+
+// Whether the other node names the id of this one or of one of its members, which it cannot have guessed.
+[[nodiscard]] bool knows_of(const NodeIdentity& other, const NodeIdentity& self);
+// For a stranger: names instead of ids, and no key. The group's id still tells the relation.
+[[nodiscard]] NodeIdentity without_secrets(NodeIdentity identity);
 
 // Request and answer have the same form, which no request of libconsensus has. Later releases may append fields.
 [[nodiscard]] std::string encode(const NodeIdentity& identity);

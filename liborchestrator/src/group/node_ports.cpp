@@ -40,6 +40,7 @@ TcpTransportOptions tcp_options(const GroupOptions& options) {
   tcp.listen = options.listen;
   tcp.address = options.address;
   tcp.tls = options.tls;
+  tcp.hides_incarnation = !options.admits_anybody;
   return tcp;
 }
 

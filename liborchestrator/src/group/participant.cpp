@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "group/backup_file.hpp"
@@ -12,6 +13,7 @@
 #include "group/log_behind_state.hpp"
 #include "group/node_ports.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/gather.hpp"
 
 namespace orchestrator::group {
 
@@ -27,6 +29,7 @@ constexpr std::chrono::milliseconds retry_pause{100};
 // identity_timeout: the group may have been refounded meanwhile. An ordinary change of leader does not wait.
 constexpr std::chrono::seconds long_without_leader{2};
 constexpr std::chrono::milliseconds identity_timeout{500};
+constexpr std::chrono::seconds callback_timeout{1};
 
 std::unique_ptr<LogStore> make_log(const GroupOptions& options, StateMachine& state) {
   auto log = make_log_store(options.folder);
@@ -56,7 +59,8 @@ Participant::Participant(asio::any_io_executor executor, GroupOptions options, S
       snapshots_(make_snapshot_store(options_.folder)),
       transport_(runtime_, make_transport(),
                  {.identity = [this] { return watch_.identity(); },
-                  .on_caller = [this](const NodeIdentity& caller) { watch_.on_caller(caller); }}),
+                  .on_caller = [this](const NodeIdentity& caller) { watch_.on_caller(caller); },
+                  .admits = options_.admits_anybody ? GuardedTransport::Admits() : std::bind_front(&Participant::is_expected, this)}),
       node_(node_options(), {runtime_, *log_, *snapshots_, transport_, state},
             [this](const NodeEvent& event) { on_event(event); }),
       watch_({.runtime = runtime_,
@@ -89,7 +93,29 @@ std::unique_ptr<Transport> Participant::make_transport() {
   }
   TcpTransportOptions options = tcp_options(options_);
   options.on_trouble = [this](const std::string& with, const Error& trouble) { tell_trouble(with, trouble); };
-  return std::make_unique<TcpTransport>(runtime_, std::move(options));
+  auto transport = std::make_unique<TcpTransport>(runtime_, std::move(options));
+  tcp_ = transport.get();
+  return transport;
+}
+
+asio::awaitable<void> Participant::invite(std::vector<std::string> addresses) {
+  invited_ = std::move(addresses);
+  co_return;
+}
+
+// Calls the expected addresses back, because the caller's own address proves nothing behind NAT, or on a shared host.
+asio::awaitable<bool> Participant::is_expected(NodeId caller) {
+  const CoreStatus core = node_.status().core;
+  if (caller == core.id || core.configuration.contains(caller)) co_return true;
+  if (caller.empty() || tcp_ == nullptr) co_return false;
+  auto addresses = watch_.addresses();
+  addresses.insert(invited_.begin(), invited_.end());
+  std::vector<asio::awaitable<bool>> calls;
+  calls.reserve(addresses.size());
+  for (const auto& address : addresses) calls.push_back(tcp_->listens_at(caller, address, callback_timeout));
+  const net::GatherLimits<bool> limits{.is_enough = [](const bool& is_there) { return is_there; }};
+  const auto answers = co_await net::gather(tasks_, "calling a node back", std::move(calls), limits);
+  co_return std::ranges::count(answers, true) > 0;
 }
 
 // ---- finding the group ----------------------------------------------------------------------------------------------
@@ -362,6 +388,7 @@ std::vector<GroupMember> Participant::members(const CoreStatus& core) const {
   const auto add = [&](const Member& member, GroupMember::Kind kind) {
     const bool is_self = member.id == core.id;
     all.push_back({std::string(member_name(member.id)), member.address, kind, is_self || is_leader(core, member.id)});
+    all.back().api_key = watch_.api_key_of(member.id);
     const auto peer = std::ranges::find(core.peers, member.id, &PeerStatus::id);
     if (peer == core.peers.end()) return;
     all.back().heard = all.back().heard || peer->in_contact;

@@ -32,6 +32,7 @@ class Participant : public std::enable_shared_from_this<Participant> {
   Answer<void> remove(std::string member, milliseconds patience);
   Answer<void> take_snapshot();
   Answer<std::string> backup(milliseconds patience);
+  boost::asio::awaitable<void> invite(std::vector<std::string> addresses);
   // Zero while this node does not lead.
   [[nodiscard]] Term leading_term() const { return leads_ && watch_.blocker().empty() ? term_ : Term(); }
   [[nodiscard]] GroupStatus status() const;
@@ -43,6 +44,7 @@ class Participant : public std::enable_shared_from_this<Participant> {
   [[nodiscard]] consensus::NodeOptions node_options() const;
   [[nodiscard]] std::unique_ptr<consensus::Transport> make_transport();
   [[nodiscard]] consensus::TimePoint in(milliseconds patience) const { return runtime_.now() + patience; }
+  boost::asio::awaitable<bool> is_expected(consensus::NodeId caller);
   void seek_group();
   static boost::asio::awaitable<void> find_group(std::shared_ptr<Participant> self);
   static boost::asio::awaitable<void> take_office(std::shared_ptr<Participant> self, Term term);
@@ -62,6 +64,7 @@ class Participant : public std::enable_shared_from_this<Participant> {
   consensus::MemoryNetwork nobody_;
   std::unique_ptr<consensus::LogStore> log_;
   std::unique_ptr<consensus::SnapshotStore> snapshots_;
+  consensus::TcpTransport* tcp_ = nullptr;  // within transport_, if there are others
   GuardedTransport transport_;
   consensus::Node node_;
   PeerWatch watch_;
@@ -69,6 +72,7 @@ class Participant : public std::enable_shared_from_this<Participant> {
   consensus::TimePoint leader_since_;
   std::optional<consensus::TimePoint> leaderless_since_ =
       consensus::TimePoint::min();  // nothing while a leader is known
+  std::vector<std::string> invited_;
   bool leads_ = false;
   bool stopping_ = false;
   bool joining_ = false;                     // is no voter yet

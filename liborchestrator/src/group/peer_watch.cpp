@@ -94,7 +94,13 @@ NodeIdentity PeerWatch::identity() const {
           .leader = core.leader.value_or(NodeId()),
           .is_configuration_committed = core.configuration_index <= core.commit,
           .last_term = core.last.term,
-          .last_index = core.last.index};
+          .last_index = core.last.index,
+          .api_key = parts_.options.api_key};
+}
+
+std::string PeerWatch::api_key_of(const NodeId& member) const {
+  const auto found = api_keys_.find(member);
+  return found == api_keys_.end() ? std::string() : found->second;
 }
 
 std::set<std::string> PeerWatch::addresses() const {
@@ -157,6 +163,8 @@ void PeerWatch::on_answer(const std::string& address, const NodeIdentity& other)
 void PeerWatch::on_caller(const NodeIdentity& caller) {
   if (!is_running_ || is_superseded_) return;
   const NodeIdentity self = identity();
+  std::erase_if(api_keys_, [&](const auto& each) { return !self.configuration.contains(each.first); });
+  if (!caller.api_key.empty()) api_keys_[caller.id] = caller.api_key;
   const Relation relation = relation_of(caller, self);
   if (relation == Relation::same_group) on_member(caller, self);
   if (relation == Relation::successor) {

@@ -42,6 +42,9 @@ class PeerWatch {
   void on_caller(const NodeIdentity& caller);
 
   [[nodiscard]] NodeIdentity identity() const;
+  // Of the configuration, the members and the former members, without this node's.
+  [[nodiscard]] std::set<std::string> addresses() const;
+  [[nodiscard]] std::string api_key_of(const consensus::NodeId& member) const;
   [[nodiscard]] const GroupRecord& record() const { return record_; }
   [[nodiscard]] std::vector<ForeignNode> foreign_nodes() const;
   // Why this node must not act even if it leads, with the remedy; "" if it may.
@@ -53,7 +56,6 @@ class PeerWatch {
   boost::asio::awaitable<void> ask(std::string address);
   boost::asio::awaitable<void> maintain_record();
   boost::asio::awaitable<void> remove_replaced_voter();
-  [[nodiscard]] std::set<std::string> addresses() const;
   [[nodiscard]] std::string key_of(const std::string& address) const;
   void on_answer(const std::string& address, const NodeIdentity& other);
   void on_member(const NodeIdentity& other, const NodeIdentity& self);
@@ -68,6 +70,7 @@ class PeerWatch {
   std::set<std::string> gives_way_to_;          // addresses; kept while they do not answer
   std::set<std::string> asking_;                // addresses
   std::map<std::string, std::string> warned_;   // the last line on each topic
+  std::map<consensus::NodeId, std::string> api_keys_;
   std::string blocker_;
   bool is_superseded_ = false;
   bool is_running_ = false;

@@ -16,6 +16,7 @@ add_library(orchestrator_http STATIC
   response_text.cpp
   router.cpp
   server.cpp
+  socket_owner.cpp
   target.cpp
   tls.cpp
   url_prefix.cpp)

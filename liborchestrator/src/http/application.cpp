@@ -172,8 +172,16 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
       co_return unavailable(request.path, *refusal);
     }
     if (const auto* known = std::get_if<LeaderAt>(&leadership)) {
+      const auto& identity = std::get<Identity>(caller);
+      // The leader may admit anybody, as during an upgrade.
+      const bool is_judged_here = authenticator_.policy().method == AuthenticationMethod::local &&
+                                  identity.api_token.empty() && !identity.claim;
+      if (auto refusal = is_judged_here ? refusal_of_caller(route, request, identity) : std::nullopt) {
+        co_return std::move(*refusal);
+      }
       auto leader = *known;
-      auto response = co_await forward(route, std::move(request), std::move(leader));
+      const auto standing = identity.standing;
+      auto response = co_await forward(route, std::move(request), std::move(leader), standing);
       co_return response;
     }
   }
@@ -192,7 +200,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
     co_return refusal;
   }
   RequestContext context{std::move(request),   std::move(match->parameters), identity->user,
-                         identity->may_change, identity->clusters,           identity->session};
+                         identity->may_change, identity->clusters,           identity->session, identity->is_anonymous, identity->may_read};
   auto response = co_await call(route, std::move(context));
   co_return response;
 }
@@ -229,7 +237,7 @@ std::optional<LeaderTrouble> Application::refusal_by_follower(const Route& route
   return std::nullopt;
 }
 
-asio::awaitable<Response> Application::forward(const Route& route, Request request, LeaderAt leader) {
+asio::awaitable<Response> Application::forward(const Route& route, Request request, LeaderAt leader, Standing standing) {
   const auto path = request.path;
   const auto node = parse_node_address(leader.uri);
   if (!node) {
@@ -240,6 +248,7 @@ asio::awaitable<Response> Application::forward(const Route& route, Request reque
   question.method = request.method;
   question.target = std::move(request.target);
   question.headers = headers_for_leader(request, forwarding_->node_name);
+  vouch(question.headers, leader.key, standing);
   question.body = std::move(request.body);
   question.effect = route.effect;
   const auto client_is_there = request.peer.is_there;

@@ -88,7 +88,8 @@ struct Forwarding {
 // Without Forwarding every route is answered here. With it, routes of the leader are answered here as well if this node
 // leads, or if nobody does and the route only reads; otherwise the request goes to the leader as it came (method,
 // target, fields, body) and its answer comes back, after this node's authentication and before any authorization: the
-// leader decides with the same credentials. Only ReadOnly is enforced by both. A request that has been forwarded once
+// leader decides with the same credentials, and with what this node knows of a caller who has none (see vouch()).
+// ReadOnly, and the rights of such callers, are enforced by both. A request that has been forwarded once
 // is not forwarded again. When the client goes away, the connection to the leader is closed; what the leader has begun
 // it finishes.
 //
@@ -122,14 +123,16 @@ class Application {
   [[nodiscard]] std::optional<Response> refusal_of_action(const Route& route, const Request& request) const;
   [[nodiscard]] boost::asio::awaitable<std::optional<Identity>> verified(const Route& route, Identity identity);
   [[nodiscard]] boost::asio::awaitable<std::optional<Response>> refusal_of_unknown_token(const Request& request);
-  [[nodiscard]] static Response invalid_token();
+  [[nodiscard]] Response invalid_token() const;
+  [[nodiscard]] std::optional<Response> refusal_of_stranger(const Route& route, const Request& request,
+                                                            const Identity& identity) const;
   [[nodiscard]] std::optional<Response> refusal_of_caller(const Route& route, const Request& request,
                                                           const Identity& identity) const;
   [[nodiscard]] Response unauthorized(const Request& request, const std::string& reason = {}) const;
   [[nodiscard]] boost::asio::awaitable<Response> call(const Route& route, RequestContext context);
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;
-  [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader);
+  [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader, Standing standing);
   [[nodiscard]] Response refusal_without_route(const Request& request) const;
   [[nodiscard]] bool wants_problems(std::string_view path) const;
   void tell_cut_off(const RunningRequest& request);

@@ -9,9 +9,14 @@
 namespace orchestrator::http {
 namespace {
 
+constexpr std::string_view how_to_identify =
+    "act as root or as the node's user on its host, or use an API token, which root makes there with "
+    "orchestrator-client create-api-token. To admit everybody, as the Go program does, set "
+    "\"AuthenticationMethod\": \"none\"";
+
 // Looking a token up costs a query. What anybody may change is still audited with a name.
-bool needs_identity(const Route& route) {
-  return route.access == Access::authorized || route.access == Access::identified || route.effect == Effect::writes;
+bool needs_identity(const Route& route, const Identity& identity) {
+  return (!identity.may_read && !route.is_public) || route.access == Access::authorized || route.access == Access::identified || route.effect == Effect::writes;
 }
 
 }  // namespace
@@ -24,7 +29,12 @@ std::variant<Identity, Response> Application::authenticate(const Request& reques
   if (route != nullptr && route->access == Access::unauthenticated) {
     return Identity{};
   }
-  if (!is_allowed_host(request.host, authenticator_.policy().allowed_hosts)) {
+  using HostCheck = AuthenticationPolicy::HostCheck;
+  const auto& policy = authenticator_.policy();
+  const bool checks_host = policy.host_check == HostCheck::all ||
+                           (policy.host_check == HostCheck::browsers && is_from_browser(request) &&
+                            !authenticator_.has_node_key(request));
+  if (checks_host && !is_allowed_host(request.host, policy.allowed_hosts)) {
     return text_response(403, "403 forbidden: the Host of the request is not in HTTPAllowedHosts");
   }
   auto identity = authenticator_.identify(request);
@@ -51,8 +61,27 @@ std::variant<Identity, Response> Application::authenticate(const Request& reques
   return authenticator_.refusal(request);
 }
 
-Response Application::invalid_token() {
+Response Application::invalid_token() const {
   auto refusal = text_response(401, "Not Authorized: the API token is unknown, expired or revoked");
+  const auto method = authenticator_.policy().method;
+  const bool has_dialog = method == AuthenticationMethod::basic || method == AuthenticationMethod::multi;
+  refusal.headers.add("WWW-Authenticate", has_dialog ? R"(Basic realm="Authorization Required")" : "Bearer");
+  return refusal;
+}
+
+std::optional<Response> Application::refusal_of_stranger(const Route& route, const Request& request,
+                                                         const Identity& identity) const {
+  if (identity.may_read || route.is_public) {
+    return std::nullopt;
+  }
+  // After a restart, this node has a new key, which the others learn within a second.
+  if (request.headers.find(node_key_field) && !authenticator_.has_node_key(request)) {
+    const LeaderTrouble outdated{503,
+                                 "the request is for another node, or for this one before its restart; ask again; if "
+                                 "this persists, the leader's HTTPAdvertise leads to another node"};
+    return wants_problems(request.path) ? problem(outdated.status, outdated.cause) : hooks_.unavailable(outdated);
+  }
+  auto refusal = text_response(401, "Not Authorized: this request has no identity; " + std::string(how_to_identify));
   refusal.headers.add("WWW-Authenticate", "Bearer");
   return refusal;
 }
@@ -69,7 +98,7 @@ boost::asio::awaitable<std::optional<Response>> Application::refusal_of_unknown_
   check.path = check.target = forwarding_->url_prefix + forwarding_->token_check_path;
   const Route reading;
   auto leader = *known;
-  auto answer = co_await forward(reading, std::move(check), std::move(leader));
+  auto answer = co_await forward(reading, std::move(check), std::move(leader), Standing::stranger);
   if (answer.status == 200) {
     co_return std::nullopt;
   }
@@ -91,6 +120,8 @@ boost::asio::awaitable<Admission> Application::admit(const Request& request) {
     admission.is_trusted = identity && identity->may_change;
     if (!identity) {
       admission.refusal = co_await refusal_of_unknown_token(request);
+    } else if (!identity->claim || route.answers == Answers::here) {  // else the leader may know the cookie
+      admission.refusal = refusal_of_stranger(route, request, *identity);
     }
   }
   if (admission.refusal && wants_problems(request.path)) {
@@ -126,28 +157,38 @@ std::optional<Response> Application::refusal_of_action(const Route& route, const
 
 // Nothing for an API token that is not valid.
 boost::asio::awaitable<std::optional<Identity>> Application::verified(const Route& route, Identity identity) {
-  if (!identity.api_token.empty()) {
-    auto token = std::move(identity.api_token);
+  const bool has_token = !identity.api_token.empty();
+  if (!has_token && !(identity.claim && needs_identity(route, identity))) {
+    co_return identity;
+  }
+  const bool allows_changes = authenticator_.policy().mutations == Mutations::allowed;
+  if (has_token || identity.claim->public_token.empty()) {
+    auto token = has_token ? identity.api_token : identity.claim->secret;
     auto holder = co_await hooks_.api_token_holder(std::move(token));
     if (holder) {
-      holder->may_change = holder->role > UserRole::viewer && authenticator_.policy().mutations == Mutations::allowed;
+      holder->may_change = holder->role > UserRole::viewer && allows_changes;
     }
-    co_return holder;
+    if (holder || has_token) {  // an outdated cookie must not keep a browser from the login page
+      co_return holder;
+    }
+    co_return identity;
   }
-  if (identity.claim && needs_identity(route)) {
-    auto claim = *identity.claim;
-    const auto owner = co_await hooks_.token_owner(std::move(claim));
-    if (owner) {
-      identity.user = *owner;
-      identity.may_change = true;
-      identity.session = identity.claim->public_token;
-    }
+  auto claim = *identity.claim;
+  const auto owner = co_await hooks_.token_owner(std::move(claim));
+  if (owner) {
+    identity.user = *owner;
+    identity.may_read = true;
+    identity.may_change = allows_changes;
+    identity.session = identity.claim->public_token;
   }
   co_return identity;
 }
 
 std::optional<Response> Application::refusal_of_caller(const Route& route, const Request& request,
                                                        const Identity& identity) const {
+  if (auto refusal = refusal_of_stranger(route, request, identity)) {
+    return refusal;
+  }
   if (identity.role && *identity.role < route.least_role()) {
     return unauthorized(request, "this needs the role " + std::string(role_name(route.least_role())) +
                                      ", and the caller has the role " + std::string(role_name(*identity.role)));
@@ -156,8 +197,13 @@ std::optional<Response> Application::refusal_of_caller(const Route& route, const
     return unauthorized(request, "the API token is limited to the clusters " + identity.clusters +
                                      ", and this request is not; name a cluster, or use a token for all clusters");
   }
-  const bool needs_right = route.access == Access::authorized || (route.acts() && authenticator_.policy().is_strict);
-  return identity.may_change || !needs_right ? std::nullopt : std::optional(unauthorized(request));
+  const auto& policy = authenticator_.policy();
+  const bool is_local = policy.method == AuthenticationMethod::local;
+  if (identity.may_change || !(route.access == Access::authorized || (route.acts() && policy.is_strict))) {
+    return std::nullopt;
+  }
+  const bool lacks_identity = is_local && policy.mutations == Mutations::allowed;
+  return unauthorized(request, lacks_identity ? "other local users may only read; " + std::string(how_to_identify) : "");
 }
 
 Response Application::unauthorized(const Request& request, const std::string& reason) const {

@@ -5,11 +5,13 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <pwd.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
+#include "http/request_origin.hpp"
 #include "http/target.hpp"
 #include "orchestrator/text.hpp"
 #include "shared/http_encoding.hpp"
@@ -83,14 +85,21 @@ std::string_view cookie(const Headers& headers, std::string_view name) {
   return {};
 }
 
-std::string_view api_token_of(const Request& request) {
+// A browser's dialog takes a token as the password. The length keeps passwords, whose guesses are limited, apart.
+std::string api_token_of(const Request& request) {
+  constexpr std::size_t secret_length = 64;
+  if (auto login = basic_credentials(request)) {
+    const auto& text = login->password;
+    const bool is_token = text.starts_with(api_token_prefix) && text.size() - text.rfind('_') == secret_length + 1;
+    return is_token ? std::move(login->password) : std::string();
+  }
   constexpr std::string_view scheme = "Bearer ";
   const auto header = request.headers.find("Authorization").value_or("");
   if (!equal_without_case(header.substr(0, scheme.size()), scheme)) {
     return {};
   }
   const auto token = trimmed(header.substr(scheme.size()));
-  return token.starts_with(api_token_prefix) ? token : std::string_view();
+  return std::string(token.starts_with(api_token_prefix) ? token : "");
 }
 
 // A proxy writes the header once; a second one may be the client's.
@@ -138,10 +147,11 @@ bool user_in_groups(const std::string& user, const std::vector<std::string>& gro
 }
 
 bool Authenticator::unit_is_valid(const Request& request) const {
-  if (policy_.unit_check == OrganizationalUnitCheck::off ||
-      (!policy_.exempt_path.empty() && percent_decode(request.path) == policy_.exempt_path)) {
-    return true;
-  }
+  return policy_.unit_check == OrganizationalUnitCheck::off || has_valid_unit(request) ||
+         (!policy_.exempt_path.empty() && percent_decode(request.path) == policy_.exempt_path);
+}
+
+bool Authenticator::has_valid_unit(const Request& request) const {
   const auto& units = request.peer.organizational_units;
   return std::any_of(units.begin(), units.end(), [this](const std::string& unit) {
     return std::find(policy_.valid_units.begin(), policy_.valid_units.end(), unit) != policy_.valid_units.end();
@@ -184,7 +194,8 @@ Identity Authenticator::identify_proxy(const Request& request) const {
   }
   const auto& users = policy_.power_users;
   const auto is_power_user = [&](const std::string& user) {
-    return user == "*" || (!user.empty() && user == identity.user);
+    return identity.user.empty() ? user == "*" && standing_of(request) == Standing::owner
+                                 : user == "*" || user == identity.user;
   };
   identity.may_change = std::any_of(users.begin(), users.end(), is_power_user);
   if (!identity.may_change && !identity.user.empty() && !policy_.power_groups.empty()) {
@@ -197,44 +208,76 @@ Identity Authenticator::identify_token(const Request& request) {
   Identity identity;
   const auto value = cookie(request.headers, access_token_cookie);
   const auto colon = value.find(':');
-  if (colon != std::string_view::npos && colon != 0 && colon + 1 < value.size()) {
+  if (value.starts_with(api_token_prefix)) {
+    identity.claim = AccessClaim{"", std::string(value)};
+  } else if (colon != std::string_view::npos && colon != 0 && colon + 1 < value.size()) {
     identity.claim = AccessClaim{std::string(value.substr(0, colon)), std::string(value.substr(colon + 1))};
   }
   return identity;
+}
+
+bool Authenticator::has_node_key(const Request& request) const {
+  const auto key = request.headers.find(node_key_field);
+  return key && !policy_.node_key.empty() && equal_in_constant_time(*key, policy_.node_key);
+}
+
+Standing Authenticator::standing_of(const Request& request) const {
+  if (has_node_key(request)) {
+    return vouched_standing(request.headers);
+  }
+  const auto& user = request.peer.user;
+  if (!user || is_proxied(request)) {
+    return Standing::stranger;
+  }
+  return *user == 0 || *user == ::geteuid() ? Standing::owner : Standing::local_user;
+}
+
+// A client certificate that UseMutualTLS has accepted is an identity too.
+Identity Authenticator::identify_local(const Request& request) const {
+  const auto standing = standing_of(request);
+  if (standing == Standing::owner || standing == Standing::anonymous ||
+      (policy_.unit_check == OrganizationalUnitCheck::on && has_valid_unit(request))) {
+    return Identity{.may_change = true, .is_anonymous = standing == Standing::anonymous};
+  }
+  auto identity = identify_token(request);
+  identity.may_read = standing == Standing::local_user;
+  return identity;
+}
+
+std::optional<Identity> Authenticator::identify_by_method(const Request& request) const {
+  switch (policy_.method) {
+    case AuthenticationMethod::local:
+      return identify_local(request);
+    case AuthenticationMethod::none:
+      return Identity{.may_change = true, .is_anonymous = standing_of(request) != Standing::owner};
+    case AuthenticationMethod::basic:
+      return identify_basic(request);
+    case AuthenticationMethod::multi:
+      return identify_multi(request);
+    case AuthenticationMethod::proxy:
+      return identify_proxy(request);
+    case AuthenticationMethod::token:
+      return identify_token(request);
+    case AuthenticationMethod::oauth:
+      break;
+  }
+  return Identity{};
 }
 
 std::optional<Identity> Authenticator::identify(const Request& request) const {
   if (!unit_is_valid(request)) {
     return std::nullopt;
   }
-  if (const auto token = api_token_of(request); !token.empty()) {
-    return Identity{.api_token = std::string(token)};
+  if (auto token = api_token_of(request); !token.empty()) {
+    return Identity{.api_token = std::move(token)};
   }
-  std::optional<Identity> identity;
-  switch (policy_.method) {
-    case AuthenticationMethod::none:
-      identity = Identity{"", true};
-      break;
-    case AuthenticationMethod::basic:
-      // The legacy program runs open when no user is configured.
-      identity = policy_.user.empty() ? Identity{"", true} : identify_basic(request);
-      break;
-    case AuthenticationMethod::multi:
-      identity = identify_multi(request);
-      break;
-    case AuthenticationMethod::proxy:
-      identity = identify_proxy(request);
-      break;
-    case AuthenticationMethod::token:
-      identity = identify_token(request);
-      break;
-    case AuthenticationMethod::oauth:
-      identity = Identity{"", false};
-      break;
+  auto identity = identify_by_method(request);
+  if (!identity) {
+    return identity;
   }
-  if (identity && policy_.mutations == Mutations::refused) {
+  identity->standing = identity->is_anonymous ? Standing::anonymous : standing_of(request);
+  if (policy_.mutations == Mutations::refused) {
     identity->may_change = false;
-    identity->claim.reset();
   }
   return identity;
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "http/forwarding.hpp"
 #include "http/message.hpp"
 #include "http/user_role.hpp"
 
@@ -16,7 +17,8 @@ inline constexpr std::string_view access_token_cookie = "access-token";
 // Other bearer tokens, which a proxy may pass on, are ignored.
 inline constexpr std::string_view api_token_prefix = "orc_";
 
-enum class AuthenticationMethod { none, basic, multi, proxy, token, oauth };
+// `local` goes by the user who owns the client's socket; other hosts need a token.
+enum class AuthenticationMethod { local, none, basic, multi, proxy, token, oauth };
 enum class Mutations { allowed, refused };
 enum class OrganizationalUnitCheck { off, on };
 
@@ -40,8 +42,11 @@ struct AuthenticationPolicy {
   std::vector<std::string> admin_groups;
   std::vector<std::string> operator_groups;
 
-  bool is_strict = false;                  // every route that acts needs the right to change
-  std::vector<std::string> allowed_hosts;  // see is_allowed_host()
+  bool is_strict = true;  // every route that acts needs the right to change
+  // See is_allowed_host().
+  enum class HostCheck { off, browsers, all } host_check = HostCheck::off;
+  std::vector<std::string> allowed_hosts;
+  std::string node_key;  // see vouch(); "" for a node without others
 
   // Mutual TLS: the client certificate must name one of these units, on every path but the exempt one.
   OrganizationalUnitCheck unit_check = OrganizationalUnitCheck::off;
@@ -49,7 +54,7 @@ struct AuthenticationPolicy {
   std::string exempt_path;  // StatusEndpoint unless StatusOUVerify; "" for none
 };
 
-// What the cookie access-token says, "public:secret". Whether it is true is for who keeps the tokens to say.
+// The cookie access-token: "public:secret", or an API token, which has no public part. Whether it is true is for who keeps the tokens to say.
 struct AccessClaim {
   std::string public_token;
   std::string secret;
@@ -63,6 +68,9 @@ struct Identity {
   std::optional<UserRole> role{};      // nothing: may_change alone decides
   std::string clusters{};
   std::string session{};
+  bool may_read = true;       // more than the public routes
+  bool is_anonymous = false;  // admitted only because AuthenticationMethod is none
+  Standing standing = Standing::stranger;
 };
 
 // Pure decisions on one request; passwords are compared in constant time. Any number of threads.
@@ -74,11 +82,17 @@ class Authenticator {
   [[nodiscard]] std::optional<Identity> identify(const Request& request) const;
   // The 401 answer to a request that identify() refused.
   [[nodiscard]] Response refusal(const Request& request) const;
+  // Whether another node has sent the request, with this node's key.
+  [[nodiscard]] bool has_node_key(const Request& request) const;
 
   [[nodiscard]] const AuthenticationPolicy& policy() const noexcept { return policy_; }
 
  private:
   [[nodiscard]] bool unit_is_valid(const Request& request) const;
+  [[nodiscard]] bool has_valid_unit(const Request& request) const;
+  [[nodiscard]] Standing standing_of(const Request& request) const;
+  [[nodiscard]] std::optional<Identity> identify_by_method(const Request& request) const;
+  [[nodiscard]] Identity identify_local(const Request& request) const;
   [[nodiscard]] std::optional<Identity> identify_basic(const Request& request) const;
   [[nodiscard]] std::optional<Identity> identify_multi(const Request& request) const;
   [[nodiscard]] Identity identify_proxy(const Request& request) const;

@@ -31,6 +31,7 @@
 #include "http/request_reader.hpp"
 #include "http/response_text.hpp"
 #include "http/server.hpp"
+#include "http/socket_owner.hpp"
 #include "http/tls.hpp"
 
 namespace orchestrator::http {
@@ -107,6 +108,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   StreamConnection(std::shared_ptr<const Site> site, Stream stream, std::string peer_address)
       : site_(std::move(site)), stream_(std::move(stream)) {
     peer_.address = std::move(peer_address);
+    peer_.user = peer_user(lowest().socket());
   }
 
   boost::asio::awaitable<void> run() override {
@@ -205,7 +207,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     occupation_ = Occupation::answering;
     stalled_since.reset();
     Request credentials;  // for an event stream
-    if (request.headers.find("Authorization")) {
+    if (request.headers.find("Authorization") || request.headers.find("Cookie")) {
       credentials = {request.method, request.target, request.path, {}, request.headers, request.host, {}, request.peer};
     }
     const auto response = co_await answer_to(std::move(request));

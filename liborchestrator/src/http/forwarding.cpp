@@ -2,6 +2,7 @@
 #include "http/forwarding.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@ namespace orchestrator::http {
 namespace {
 
 constexpr std::string_view forwarded_for_field = "X-Forwarded-For";
+constexpr std::array<std::string_view, 4> standing_names{"stranger", "local-user", "owner", "anonymous"};
 
 using Names = std::vector<std::string_view>;
 
@@ -55,6 +57,16 @@ std::string joined(const Headers& headers, std::string_view field, std::string_v
 
 }  // namespace
 
+void vouch(Headers& headers, std::string_view key_of_receiver, Standing standing) {
+  headers.add(std::string(node_key_field), key_of_receiver.empty() ? "unknown" : std::string(key_of_receiver));
+  headers.add(std::string(standing_field), std::string(standing_names.at(static_cast<std::size_t>(standing))));
+}
+
+Standing vouched_standing(const Headers& headers) {
+  const auto* const name = std::ranges::find(standing_names, headers.find(standing_field).value_or(""));
+  return name == standing_names.end() ? Standing::stranger : static_cast<Standing>(name - standing_names.begin());
+}
+
 bool was_forwarded(const Request& request) {
   return request.headers.find(forwarded_by_field).has_value();
 }
@@ -62,7 +74,7 @@ bool was_forwarded(const Request& request) {
 Headers headers_for_leader(const Request& request, std::string_view node_name) {
   auto left_out = fields_of_connection(request.headers);
   const bool has_address = !request.peer.address.empty();
-  left_out.insert(left_out.end(), {"Host", "Accept-Encoding", "Expect", forwarded_by_field});
+  left_out.insert(left_out.end(), {"Host", "Accept-Encoding", "Expect", forwarded_by_field, node_key_field, standing_field});
   if (has_address) {
     left_out.push_back(forwarded_for_field);
   }

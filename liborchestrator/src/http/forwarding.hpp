@@ -9,6 +9,22 @@ namespace orchestrator::http {
 
 // The field that names the nodes that have forwarded a request, so that it is forwarded once and never in circles.
 inline constexpr std::string_view forwarded_by_field = "X-Orchestrator-Forwarded-By";
+// The receiver's key, which only the nodes of its group know, and what the sender knows of the caller.
+inline constexpr std::string_view node_key_field = "X-Orchestrator-Node-Key";
+inline constexpr std::string_view standing_field = "X-Orchestrator-Standing";
+
+// What a node knows of a caller without credentials.
+enum class Standing {
+  stranger,
+  local_user,
+  owner,      // root or the node's user on its host, or a node itself
+  anonymous,  // anybody, on a node whose AuthenticationMethod is none
+};
+
+// Tells another node of the group who the caller is.
+void vouch(Headers& headers, std::string_view key_of_receiver, Standing standing);
+// What vouch() has added. The caller must check the key.
+[[nodiscard]] Standing vouched_standing(const Headers& headers);
 
 [[nodiscard]] bool was_forwarded(const Request& request);
 

@@ -11,6 +11,7 @@ struct ThisNodeLeads {};
 // Another one, reached at uri: "http://host:port".
 struct LeaderAt {
   std::string uri;
+  std::string key{};  // see vouch()
 };
 // The group has no leader now, or this node has lost sight of it.
 struct NobodyLeads {};

@@ -1,6 +1,8 @@
 // Requests and responses as plain values, independent of the library that reads and writes them.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -45,6 +47,7 @@ struct Peer {
   // False once the other side has closed its end, or has vanished as far as TCP knows. As with net/http, somebody who
   // only closes the half that sends counts as gone. Must not block or throw; may outlive the connection.
   std::function<bool()> is_there = [] { return true; };
+  std::optional<uid_t> user{};  // of the operating system, if the client is on this host
 };
 
 struct Request {

@@ -2,17 +2,27 @@
 #include "http/request_origin.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/ip/address.hpp>
+
+#include "http/forwarding.hpp"
 
 namespace orchestrator::http {
 
-bool may_be_cross_site(const Request& request) {
-  if (const auto site = request.headers.find("Sec-Fetch-Site")) {
-    return *site != "same-origin";
-  }
+bool is_from_browser(const Request& request) {
   const auto agent = request.headers.find("User-Agent").value_or("");
-  const bool is_browser = agent.starts_with("Mozilla/") && agent.find("PowerShell/") == std::string_view::npos;
-  return is_browser || request.headers.find("Origin").has_value();
+  return (agent.starts_with("Mozilla/") && agent.find("PowerShell/") == std::string_view::npos) ||
+         request.headers.find("Origin") || request.headers.find("Sec-Fetch-Site");
+}
+
+bool may_be_cross_site(const Request& request) {
+  return is_from_browser(request) && request.headers.find("Sec-Fetch-Site") != "same-origin";
+}
+
+bool is_proxied(const Request& request) {
+  constexpr auto fields = std::to_array<std::string_view>(
+      {"Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", forwarded_by_field});
+  return std::ranges::any_of(fields, [&](std::string_view name) { return request.headers.find(name).has_value(); });
 }
 
 std::string_view without_port(std::string_view authority) {
@@ -23,7 +33,7 @@ std::string_view without_port(std::string_view authority) {
 }
 
 bool is_allowed_host(std::string_view host, const std::vector<std::string>& names) {
-  if (names.empty() || host.empty()) {
+  if (host.empty()) {
     return true;
   }
   auto name = without_port(host);

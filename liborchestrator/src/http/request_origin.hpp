@@ -13,8 +13,13 @@ namespace orchestrator::http {
 // send no Sec-Fetch-Site and a page can suppress Referer, so only User-Agent is left to go by.
 [[nodiscard]] bool may_be_cross_site(const Request& request);
 
-// Whether a Host header, with or without a port, is one of the names. An empty list allows all. IP addresses and
-// localhost are always allowed: DNS rebinding needs a name in the attacker's zone.
+[[nodiscard]] bool is_from_browser(const Request& request);
+
+// Whether a proxy or another node says that it has passed the request on. The socket is then not the client's.
+[[nodiscard]] bool is_proxied(const Request& request);
+
+// Whether a Host header, with or without a port, is one of the names. IP addresses and localhost are always allowed:
+// DNS rebinding needs a name in the attacker's zone.
 [[nodiscard]] bool is_allowed_host(std::string_view host, const std::vector<std::string>& names);
 
 // "db1" of "db1:3000", "::1" of "[::1]:3000".

@@ -39,6 +39,8 @@ struct RequestContext {
   bool may_change = false;  // known to routes of Access::identified and Access::authorized
   std::string clusters{};   // the pattern of an API token; empty for all clusters
   std::string session{};    // the public token of a valid access-token cookie
+  bool is_anonymous = false;  // see Identity
+  bool may_read = true;       // likewise
 };
 
 using AsyncHandler = std::function<boost::asio::awaitable<Response>(RequestContext)>;
@@ -73,6 +75,7 @@ struct Route {
   Scope scope = Scope::fleet;
   std::string audit{};        // the type of its audit entry; empty when it writes none
   bool handles_head = false;  // it writes, but its handler changes nothing for HEAD
+  bool is_public = false;     // a health check or a part of the login, for which other hosts need no token
 
   [[nodiscard]] bool acts() const noexcept { return effect == Effect::writes && purpose != Purpose::session; }
   // For callers that have a role.

@@ -2,11 +2,15 @@
 #include "node/api_ports.hpp"
 
 #include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <string>
 #include <utility>
 
 #include "configuration/address.hpp"
 #include "leader/routing_targets.hpp"
+#include "node/node_registry.hpp"
 
 namespace orchestrator {
 
@@ -203,20 +207,32 @@ api::GroupControl::Outcome<void> ServerGroup::yield(std::string to) {
   co_return topology::Result<void>{};
 }
 
-// A node joins by itself, because only it knows what its log is; so this says whether it has.
+// A node joins by itself, because only it knows what its log is. This admits it, and says whether it has joined.
 api::GroupControl::Outcome<std::string> ServerGroup::add(std::string address) {
+  constexpr std::chrono::seconds time_to_join{3};
   const auto wanted = complete(address);
-  const auto status = group_.status();
-  const auto& members = status.members;
-  const bool present = std::any_of(members.begin(), members.end(),
-                                   [&](const group::GroupMember& member) { return member.address == wanted; });
-  if (!present) {
+  const auto is_member = [&] { return std::ranges::count(group_.status().members, wanted, &group::GroupMember::address) > 0; };
+  if (!is_member() && !group_.admits_anybody()) {
+    std::vector<state::Command> commands;
+    commands.emplace_back(state::PutKeyValue{invitation(wanted)});
+    const auto stored = co_await state_.apply(std::move(commands));
+    if (!stored) {
+      co_return stored.error();
+    }
+    const auto deadline = std::chrono::steady_clock::now() + time_to_join;
+    boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+    while (!is_member() && std::chrono::steady_clock::now() < deadline) {
+      pause.expires_after(std::chrono::milliseconds(50));
+      co_await pause.async_wait(boost::asio::use_awaitable);
+    }
+  }
+  if (!is_member()) {
     co_return state::make_error(
         state::Errc::invalid_argument,
         wanted +
-            " is not a member. A node joins by itself: stop it, move its RaftDataDir away if it has one (its state "
-            "is discarded), and start it with RaftJoin set to [\"" +
-            status.address + "\"] and no RaftNodes");
+            " is not a member yet, and may join for an hour. Stop it, move its RaftDataDir away if it has one (its "
+            "state is discarded), and start it with RaftJoin set to [\"" +
+            group_.status().address + "\"] and no RaftNodes");
   }
   co_return wanted;
 }

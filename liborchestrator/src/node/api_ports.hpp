@@ -64,7 +64,7 @@ class StoreSubmission final : public api::MasterSubmission {
 class ServerGroup final : public api::GroupControl {
  public:
   // What the group's addresses have when they are written without a port.
-  ServerGroup(group::Group& group, std::uint16_t default_port) : group_(group), default_port_(default_port) {}
+  ServerGroup(group::Group& group, StateClient& state, std::uint16_t default_port) : group_(group), state_(state), default_port_(default_port) {}
 
   Outcome<void> yield(std::string to) override;
   Outcome<std::string> add(std::string address) override;
@@ -76,6 +76,7 @@ class ServerGroup final : public api::GroupControl {
   [[nodiscard]] std::string complete(const std::string& address) const;
 
   group::Group& group_;
+  StateClient& state_;
   std::uint16_t default_port_;
 };
 

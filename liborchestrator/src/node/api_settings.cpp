@@ -35,6 +35,8 @@ std::string message_prefix(const GeneralSettings& general, const std::string& ho
 
 http::AuthenticationMethod method_of(AuthenticationMethod method) {
   switch (method) {
+    case AuthenticationMethod::local:
+      return http::AuthenticationMethod::local;
     case AuthenticationMethod::none:
       return http::AuthenticationMethod::none;
     case AuthenticationMethod::basic:
@@ -51,17 +53,22 @@ http::AuthenticationMethod method_of(AuthenticationMethod method) {
   return http::AuthenticationMethod::oauth;
 }
 
-// With the names by which the other nodes reach this one.
+// With the node's own names.
 std::vector<std::string> allowed_hosts(const Configuration& configuration) {
   auto names = configuration.http.allowed_hosts;
-  if (names.empty()) {
-    return names;
-  }
   boost::system::error_code ignored;
-  const auto advertised = http::parse_node_address(configuration.http.advertise);
-  names.insert(names.end(), {advertised ? advertised->host : boost::asio::ip::host_name(ignored),
-                             configuration.raft.advertise, configuration.http.listen_address});
+  names.insert(names.end(), {boost::asio::ip::host_name(ignored), configuration.raft.advertise, configuration.http.listen_address});
+  if (const auto advertised = http::parse_node_address(configuration.http.advertise)) names.push_back(advertised->host);
   return names;
+}
+
+// DNS rebinding gives a page neither a password nor a certificate for the node's name.
+http::AuthenticationPolicy::HostCheck host_check(const Configuration& configuration) {
+  using HostCheck = http::AuthenticationPolicy::HostCheck;
+  if (!configuration.http.allowed_hosts.empty()) return HostCheck::all;
+  const auto method = configuration.authentication.method;
+  const bool is_needless = configuration.api_tls.use_ssl || method == AuthenticationMethod::basic;
+  return is_needless || method == AuthenticationMethod::none ? HostCheck::off : HostCheck::browsers;
 }
 
 std::vector<api::ShownHooks> shown_hooks(const HookSettings& settings) {
@@ -106,7 +113,7 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->pool_hosts = configuration.maintenance.support_fuzzy_pool_hostnames ? api::ApiSettings::PoolHosts::fuzzy
                                                                                 : api::ApiSettings::PoolHosts::complete;
   settings->serves_kubernetes_operator = configuration.general.profile == Profile::kubernetes_operator;
-  const auto policy = authentication_policy(configuration);
+  const auto policy = authentication_policy(configuration, "");
   settings->authentication = policy.method;
   settings->mutations = policy.mutations;
   settings->web_message = configuration.http.web_message;
@@ -122,7 +129,7 @@ api::ApiPaths api_paths(const Configuration& configuration) {
   return paths;
 }
 
-http::AuthenticationPolicy authentication_policy(const Configuration& configuration) {
+http::AuthenticationPolicy authentication_policy(const Configuration& configuration, std::string node_key) {
   const auto& from = configuration.authentication;
   http::AuthenticationPolicy policy;
   policy.method = method_of(from.method);
@@ -137,6 +144,8 @@ http::AuthenticationPolicy authentication_policy(const Configuration& configurat
   policy.operator_groups = from.operator_groups;
   policy.is_strict = from.strict;
   policy.allowed_hosts = allowed_hosts(configuration);
+  policy.host_check = host_check(configuration);
+  policy.node_key = std::move(node_key);
   if (configuration.api_tls.use_mutual_tls) {
     policy.unit_check = http::OrganizationalUnitCheck::on;
     policy.valid_units = configuration.api_tls.valid_ous;

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "api/group_json.hpp"
+#include "http/forwarding.hpp"
 #include "http/url_prefix.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
@@ -32,6 +33,8 @@ MemberContact contact_from(const http::PrefixedAnswer& asked, const api::MemberS
   auto status = api::parse_group_status(response->body);
   if (response->status == 401) {
     contact.error = "the server there refuses this node; HTTPAuthUser, HTTPAuthPassword and SSLValidOUs must agree";
+  } else if (response->status == 503) {
+    contact.error = "the node that answers there is another one, or has just restarted";
   } else if (!status) {
     contact.error = fmt::format("raft-status gets HTTP status {} and no status of a node there", response->status);
   } else if (status->advertise != member.address) {
@@ -86,6 +89,7 @@ asio::awaitable<void> GroupWatch::ask(std::shared_ptr<Link> link, api::MemberSta
   if (link->client && node) {
     auto question =
         member_question(configuration_, "/api/raft-status", std::chrono::steady_clock::now() + request_timeout);
+    http::vouch(question.headers, group_.api_key_of(member.name), http::Standing::owner);
     auto prefix = configuration_.http.url_prefix;
     auto& client = *link->client;
     auto address = std::move(*node);

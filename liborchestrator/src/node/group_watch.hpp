@@ -22,8 +22,8 @@ namespace orchestrator {
 // it.
 class GroupWatch {
  public:
-  GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, NodeHealth& health)
-      : configuration_(configuration),
+  GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, const group::Group& group, NodeHealth& health)
+      : configuration_(configuration), group_(group),
         health_(health),
         task_(logged_tasks(executor), "the check of the group's members", std::chrono::seconds(1),
               [this] { return check(); }) {}
@@ -44,6 +44,7 @@ class GroupWatch {
   void log(const api::GroupReport& report);
 
   const Configuration& configuration_;
+  const group::Group& group_;
   NodeHealth& health_;
   net::PeriodicTask task_;
   std::map<std::string, std::shared_ptr<Link>> links_;                   // by the member's name

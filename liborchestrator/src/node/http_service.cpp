@@ -36,13 +36,13 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       recoveries_([this] { return parts_.controller.leader_services(); }),
       readiness_([this] { return parts_.controller.leader_services(); }),
       operations_([this] { return parts_.controller.leader_services(); }),
-      control_(parts.group, parts.configuration.raft.default_port),
+      control_(parts.group, parts.state, parts.configuration.raft.default_port),
       queue_(static_cast<std::size_t>(parts.configuration.discovery.queue_max_statistics_size)),
       tick_(logged_tasks(executor_), "sampling the discovery queue", std::chrono::seconds(1),
             [this] { return count_queue(); }),
       load_tick_(logged_tasks(executor_), "sampling the load", Load::sample_pause, [this] { return sample_load(); }),
       backend_(executor_, parts.state, parts.metrics),
-      group_watch_(executor_, parts.configuration, parts.health),
+      group_watch_(executor_, parts.configuration, parts.group, parts.health),
       fitness_(executor_,
                {parts.configuration, parts.group, parts.controller, parts.health, parts.monitor, parts.voters}),
       agreement_(executor_, {parts.configuration, parts.group, parts.health, parts.monitor, parts.voters,
@@ -84,6 +84,7 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   services.compare_nodes = [this] { return agreement_.compare(); };
   services.check_copy = std::bind_front(&HttpService::check_copy, this);
   services.prepare_replica = std::bind_front(&HttpService::prepare_replica, this);
+  services.restoration = [this] { return parts_.state.restoration(); };
   services.trouble = [this] { return parts_.health.trouble(); };
   return std::make_shared<const api::ApiServices>(std::move(services));
 }
@@ -145,7 +146,7 @@ http::Result<void> HttpService::start() {
   hooks.log_failure = [](const std::string& line) { log_error("{}", line); };
   auto router = make_router();
   auto events = api::add_event_routes(router, services_, configuration.http.url_prefix);
-  application_.emplace(std::move(router), authentication_policy(configuration), std::move(hooks),
+  application_.emplace(std::move(router), authentication_policy(configuration, parts_.group.api_key()), std::move(hooks),
                        std::move(*forwarding));
   auto options = http_options(configuration);
   options.log = [](const std::string& line) { log_warning("{}", line); };
@@ -224,7 +225,7 @@ void HttpService::reconfigure() {
   agreement_.reconfigure();
   settings_ = api_settings(parts_.configuration, parts_.hostname);
   if (application_) {
-    application_->set_authentication(authentication_policy(parts_.configuration));
+    application_->set_authentication(authentication_policy(parts_.configuration, parts_.group.api_key()));
   }
 }
 

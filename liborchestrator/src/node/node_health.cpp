@@ -196,13 +196,13 @@ http::Leadership NodeHealth::leadership() const {
   }
   const auto status = group_.status();
   if (status.led_by) {
-    return http::LeaderAt{status.led_by->uri};
+    return http::LeaderAt{status.led_by->uri, status.led_by->api_key};
   }
   auto uri = node_registry_.uri_of(status.leader_name);
   if (status.leader_name == status.name || uri.empty()) {
     return http::NobodyLeads{};
   }
-  return http::LeaderAt{std::move(uri)};
+  return http::LeaderAt{std::move(uri), group_.api_key_of(status.leader_name)};
 }
 
 }  // namespace orchestrator

@@ -6,10 +6,25 @@
 #include <vector>
 
 #include "logging/log.hpp"
+#include "orchestrator/text.hpp"
 
 namespace orchestrator {
 
 namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::string_view invitation_rows = "invited-node/";
+
+std::int64_t seconds_from_now(std::chrono::seconds time) {
+  return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now() + time);
+}
+
+}  // namespace
+
+state::KeyValue invitation(const std::string& address) {
+  return {std::string(invitation_rows) + address, std::to_string(seconds_from_now(std::chrono::hours(1)))};
+}
 
 std::optional<std::uint64_t> common_version(const group::GroupStatus& status,
                                             const std::map<std::string, state::GroupNode>& nodes) {
@@ -41,6 +56,7 @@ std::string NodeRegistry::hostname_of(const std::string& name) const {
 
 asio::awaitable<void> NodeRegistry::synchronize() {
   co_await look();
+  if (!group_.admits_anybody()) co_await read_invitations();
   const auto said = nodes_.find(self_.name);
   const bool known = said != nodes_.end() && said->second == self_;
   if (!known && group_.status().is_part_of_quorum) {
@@ -68,6 +84,32 @@ asio::awaitable<void> NodeRegistry::look() {
   nodes_.clear();
   for (auto& node : *nodes) {
     nodes_.emplace(node.name, std::move(node));
+  }
+}
+
+// An invitation is used once, so that a node that was removed cannot return with it.
+asio::awaitable<void> NodeRegistry::read_invitations() {
+  const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
+  const auto rows = co_await state_.ask(all_rows);
+  if (!rows) {
+    co_return;
+  }
+  const auto members = group_.status().members;
+  std::vector<std::string> addresses;
+  std::vector<state::Command> ended;
+  for (const auto& row : *rows) {
+    if (!row.key.starts_with(invitation_rows)) continue;
+    auto address = row.key.substr(invitation_rows.size());
+    if (parse_number<std::int64_t>(row.value) < seconds_from_now({}) ||
+        std::ranges::count(members, address, &group::GroupMember::address) > 0) {
+      ended.emplace_back(state::DeleteKeyValue{row.key});
+    } else {
+      addresses.push_back(std::move(address));
+    }
+  }
+  co_await group_.invite(std::move(addresses));
+  if (!ended.empty() && leads_()) {
+    [[maybe_unused]] const auto deleted = co_await state_.apply(std::move(ended));
   }
 }
 

@@ -22,12 +22,15 @@ namespace orchestrator {
 [[nodiscard]] std::optional<std::uint64_t> common_version(const group::GroupStatus& status,
                                                           const std::map<std::string, state::GroupNode>& nodes);
 
+// A row of the state's key_value table lets the node at an address join for an hour.
+[[nodiscard]] state::KeyValue invitation(const std::string& address);
+
 // Confined to one executor; the group and the state outlive it, and it outlives the executor's last handler. Once
 // started it tells the group of this node whenever the group does not know it, looks up what the others have said, and,
 // while this node leads, takes the group to the version that all nodes know.
 class NodeRegistry {
  public:
-  NodeRegistry(const boost::asio::any_io_executor& executor, StateClient& state, const group::Group& group,
+  NodeRegistry(const boost::asio::any_io_executor& executor, StateClient& state, group::Group& group,
                std::function<bool()> leads)
       : state_(state),
         group_(group),
@@ -50,9 +53,10 @@ class NodeRegistry {
 
   boost::asio::awaitable<void> synchronize();
   boost::asio::awaitable<void> look();
+  boost::asio::awaitable<void> read_invitations();
 
   StateClient& state_;
-  const group::Group& group_;
+  group::Group& group_;
   std::function<bool()> leads_;
   net::PeriodicTask task_;
   state::GroupNode self_;

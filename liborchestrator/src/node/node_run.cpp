@@ -10,6 +10,8 @@
 #include <optional>
 #include <utility>
 
+#include "api/access_token.hpp"
+#include "configuration/advice.hpp"
 #include "group/group.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
@@ -271,6 +273,7 @@ bool Run::make_group() {
   access_.complete(*options, configuration_);
   if (configuration_.raft.enabled) {
     options->configured = {.nodes = configuration_.raft.nodes, .join = configuration_.raft.join};
+    options->api_key = api::new_random_text();
     options->remove_silent_after = configuration_.raft.remove_silent_voter;
   }
   const auto executor = context_.get_executor();
@@ -380,6 +383,7 @@ asio::awaitable<bool> Run::serve() {
   }
   log_info("orchestrator {} serves on {}; state in {}", program_version(), http_->description(),
            backend_name(configuration_));
+  if (needs_note_on_other_hosts(configuration_)) log_info("AuthenticationMethod {}", note_on_other_hosts);
   secret_files_.start(net::PeriodicTask::FirstRound::after_pause);
   enter(NodeState::ready);
   co_return true;

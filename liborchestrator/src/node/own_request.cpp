@@ -1,6 +1,8 @@
 // Makes the request that a Client would send.
 #include "node/own_request.hpp"
 
+#include <unistd.h>
+
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <utility>
@@ -25,6 +27,7 @@ http::Request own_request(const client::ControlRequest& asked, const Configurati
   request.query = std::move(target.query);
   request.body = asked.body;
   request.peer.organizational_units = configuration.api_tls.valid_ous;
+  request.peer.user = ::geteuid();
   request.headers.add("Content-Type", "application/json");
   if (const auto& account = configuration.authentication; !token.empty()) {
     request.headers.add("Authorization", "Bearer " + token);

@@ -56,11 +56,12 @@ void StateAccess::complete(group::GroupOptions& options, const Configuration& co
     return;
   }
   options.state_term = lease_->term();
+  options.api_key = lease_->token();  // the waiting servers read it from the database
   options.may_lead = [lease = lease_] { return lease->holds(); };
   if (watch_) {
     options.led_by = [watch = watch_] {
       const auto seen = watch->seen();
-      return group::OtherServer{seen.owner.node, seen.owner.uri, seen.owner.since, seen.trouble};
+      return group::OtherServer{seen.owner.node, seen.owner.uri, seen.owner.since, seen.trouble, seen.owner.token};
     };
   }
 }

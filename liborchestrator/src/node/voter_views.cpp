@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "api/legacy/master_view.hpp"
+#include "http/forwarding.hpp"
 #include "http/url_prefix.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
@@ -47,6 +48,7 @@ asio::awaitable<std::optional<http::Response>> VoterViews::send(std::string vote
   auto node = http::parse_node_address(nodes_.uri_of(voter));
   const auto client = client_of(voter);
   if (!node || !client) co_return std::nullopt;
+  http::vouch(question.headers, group_.api_key_of(voter), http::Standing::owner);
   auto prefix = configuration_.http.url_prefix;
   auto address = std::move(*node);
   auto& connection = *client;

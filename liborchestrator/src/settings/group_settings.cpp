@@ -39,6 +39,8 @@ group::GroupOptions group_options(const Configuration& configuration) {
   options.address = raft.advertise;
   options.nodes = raft.nodes;
   options.seeds = raft.join;
+  options.admits_anybody = configuration.authentication.method == AuthenticationMethod::none ||
+                           (!raft.ssl_ca_file.empty() && !raft.ssl_valid_names.empty());
   if (group::has_lost_log(options.folder)) {
     options.seeds.insert(options.seeds.end(), options.nodes.begin(), options.nodes.end());
     std::erase(options.seeds, options.address);

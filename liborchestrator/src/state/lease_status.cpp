@@ -16,7 +16,8 @@ bool LeaseStatus::holds() const noexcept {
   return !is_lost_ && now().count() < holds_until_;
 }
 
-void LeaseStatus::begin(std::uint64_t term, Time holds_until) {
+void LeaseStatus::begin(std::uint64_t term, std::string token, Time holds_until) {
+  token_ = std::move(token);
   term_ = term;
   extend(holds_until);
 }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <string>
 
 namespace orchestrator::state {
 
@@ -21,11 +22,13 @@ class LeaseStatus {
   [[nodiscard]] bool is_lost() const noexcept { return is_lost_; }
   // How often the right to write has gone to a process, this one included; 0 without leases.
   [[nodiscard]] std::uint64_t term() const noexcept { return term_; }
+  // The random token of this ownership; "" without leases. It does not change once the state is open.
+  [[nodiscard]] const std::string& token() const noexcept { return token_; }
 
   // For whoever keeps the lease. Times are those of now().
   using Time = std::chrono::nanoseconds;
   [[nodiscard]] static Time now() noexcept;  // since the machine started, sleep included
-  void begin(std::uint64_t term, Time holds_until);
+  void begin(std::uint64_t term, std::string token, Time holds_until);
   void extend(Time holds_until);
   void lose();
   // Tells when it has run out or is held again since it was last told.
@@ -33,6 +36,7 @@ class LeaseStatus {
 
  private:
   std::function<void()> on_change_;
+  std::string token_;
   std::atomic<Time::rep> holds_until_{Time::max().count()};
   std::atomic<std::uint64_t> term_{0};
   std::atomic<bool> is_lost_{false};

@@ -18,6 +18,10 @@ namespace {
 
 constexpr std::chrono::days default_token_lifetime{90};
 
+std::string creator_of(const RequestContext& context) {
+  return context.is_anonymous ? "" : context.user.empty() ? "the node's owner" : topology::log_text(context.user);
+}
+
 // Without its digest.
 topology::Result<ApiToken> requested_token(const Call& call, const RequestContext& context) {
   const auto invalid = [](const std::string& text) {
@@ -28,7 +32,8 @@ topology::Result<ApiToken> requested_token(const Call& call, const RequestContex
   }
   ApiToken token{.name = query_value(context, "name"),
                  .clusters = query_value(context, "clusters"),
-                 .created_by = topology::log_text(context.user)};
+                 .created_by = creator_of(context),
+                 .restoration = call.services.restoration()};
   if (!is_api_token_name(token.name)) {
     return invalid("name must consist of 1 to 64 letters, digits, '-', '_' and '.'");
   }
@@ -109,6 +114,9 @@ asio::awaitable<Reply> revoke_api_token(const ApiServices& services, RequestCont
 
 // Until it is acquired the public token is as good as a password, so it is told to nobody but the caller.
 Wanted generate_access_token(const Call& call, const RequestContext& context) {
+  if (context.is_anonymous) {  // its cookie would outlast AuthenticationMethod none
+    return Reply::failure(ControlErrc::access_denied, "An access token needs an identity; run this as root on a node's host");
+  }
   const auto& asked = query_value(context, "owner");
   const auto owner = asked.empty() ? context.user : asked;
   const auto public_token = new_random_text();

@@ -81,7 +81,7 @@ http::ApplicationHooks make_hooks(const std::shared_ptr<const ApiServices>& serv
     return response;
   };
   hooks.token_owner = [services](http::AccessClaim claim) { return token_owner(services, std::move(claim)); };
-  hooks.api_token_holder = [services](std::string token) { return api_token_holder(services, std::move(token)); };
+  hooks.api_token_holder = [services](std::string token) { return api_token_holder(*services, std::move(token)); };
   return hooks;
 }
 

@@ -27,7 +27,7 @@ asio::awaitable<Response> list_api_tokens(const ApiServices& services, RequestCo
           .text(topology::rfc3339(token->created_at))
           .key("ExpiresAt")
           .text(topology::rfc3339(token->expires_at));
-      out.end_object();
+      out.key("Invalid").text(why_invalid(*token, services)).end_object();
     }
   }
   co_return call.envelope.ok("API tokens", out.end_array().take());

@@ -81,7 +81,7 @@ Response headers(const Call&, const RequestContext& context) {
   std::map<std::string, std::vector<std::string>> fields;
   for (const auto& [name, value] : context.request.headers.all()) {
     const auto printed = canonical(name);
-    const bool secret = printed == "Authorization" || printed == "Proxy-Authorization" || printed == "Cookie";
+    const bool secret = printed == "Authorization" || printed == "Proxy-Authorization" || printed == "Cookie" || printed == http::node_key_field;
     fields[printed].push_back(secret ? "(not shown)" : value);
   }
   JsonWriter out;
@@ -101,22 +101,22 @@ Response recovery_filters(const Call& call, const RequestContext&) {
 
 void add_health_routes(RouteTable& routes) {
   routes.read("headers", headers, http::Answers::here);
-  routes.read("health", health, http::Answers::here);
-  routes.read("lb-check", always_ok, http::Answers::here);
-  routes.read("_ping", always_ok, http::Answers::here);
-  routes.read("leader-check", leader_check, http::Answers::here);
-  routes.read("leader-check/:errorStatusCode", leader_check, http::Answers::here);
-  routes.read("routed-leader-check", leader_check);
+  routes.health_check("health", health, http::Answers::here);
+  routes.health_check("lb-check", always_ok, http::Answers::here);
+  routes.health_check("_ping", always_ok, http::Answers::here);
+  routes.health_check("leader-check", leader_check, http::Answers::here);
+  routes.health_check("leader-check/:errorStatusCode", leader_check, http::Answers::here);
+  routes.health_check("routed-leader-check", leader_check);
   routes.read("raft-state", raft_state, http::Answers::here);
   routes.read("raft-leader", raft_leader, http::Answers::here);
   routes.read("raft-peers", raft_peers, http::Answers::here);
-  routes.read("raft-health", raft_health, http::Answers::here);
+  routes.health_check("raft-health", raft_health, http::Answers::here);
   routes.read("raft-status", raft_status, http::Answers::here);
   routes.read("automated-recovery-filters", recovery_filters);
 }
 
 void add_status_route(RouteTable& routes, std::string_view pattern) {
-  routes.read(pattern, health, http::Answers::here);
+  routes.health_check(pattern, health, http::Answers::here);
 }
 
 }  // namespace orchestrator::api

@@ -19,10 +19,10 @@ http::Response check_instance(const Call& call, const http::RequestContext& cont
 }  // namespace
 
 void add_store_routes(RouteTable& routes) {
-  routes.read("master-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
+  routes.health_check("master-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
     return check_instance(call, context, ServingRole::master);
   });
-  routes.read("replica-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
+  routes.health_check("replica-check/:host/:port", [](const Call& call, const http::RequestContext& context) {
     return check_instance(call, context, ServingRole::replica);
   });
   for (const auto* pattern : {"kv-status", "kv-status/:clusterHint"}) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/access_token.hpp"
+#include "api/api_token.hpp"
 #include "api/route_table.hpp"
 #include "api/v3/action.hpp"
 #include "http/problem.hpp"
@@ -18,6 +19,8 @@ using Services = std::shared_ptr<const api::ApiServices>;
 
 std::string_view name_of(AuthenticationMethod method) {
   switch (method) {
+    case AuthenticationMethod::local:
+      return "local";
     case AuthenticationMethod::none:
       return "none";
     case AuthenticationMethod::basic:
@@ -38,6 +41,7 @@ http::Response caller(const Services& services, const http::RequestContext& cont
   const auto settings = services->settings();
   api::JsonWriter out;
   out.begin_object().key("user").text(context.user).key("mayChange").boolean(context.may_change);
+  out.key("mayRead").boolean(context.may_read);
   out.key("method").text(name_of(settings->authentication));
   out.key("isServerReadOnly").boolean(settings->mutations == http::Mutations::refused);
   return api::json_response(out.end_object().take());
@@ -59,6 +63,13 @@ boost::asio::awaitable<http::Response> log_in(Transport transport, const api::Ap
     co_return http::problem(400, "The body must be a JSON object with the text publicToken");
   }
   const auto& public_token = texts->front();
+  if (public_token.starts_with(http::api_token_prefix)) {
+    const auto holder = co_await api::api_token_holder(services, public_token);
+    if (!holder || !holder->clusters.empty()) {
+      co_return http::problem(422, "The API token is unknown, expired, revoked or limited to some clusters");
+    }
+    co_return with_cookie(action_done("Logged in"), api::token_cookie(public_token, transport));
+  }
   const auto token = co_await api::acquire_token(services, public_token);
   if (!token.error.empty()) {
     co_return http::problem(422, "Cannot acquire access token: " + token.error);
@@ -105,6 +116,7 @@ void add_login_routes(http::Router& router, const std::shared_ptr<const api::Api
   http::Route who{base + "caller", Access::identified, Effect::reads,
                   http::SyncHandler(std::bind_front(caller, services))};
   who.scope = http::Scope::node;
+  who.is_public = true;
   router.add(std::move(who));
   api::RouteTable routes(router, services, base);
   routes.add_async("login", Access::anyone, Effect::writes, std::bind_front(log_in, paths.transport));

@@ -61,7 +61,7 @@ std::unique_ptr<MysqlLease> MysqlLease::take(const MysqlOptions& options, MysqlC
 
 MysqlLease::MysqlLease(const MysqlOptions& options, MysqlOwner owner, LeaseStatus::Time since)
     : options_(with_short_timeouts(options)), status_(*options.lease_status), owner_(std::move(owner)) {
-  status_.begin(owner_.term, since + options_.lease);
+  status_.begin(owner_.term, owner_.token, since + options_.lease);
   thread_ = std::thread([this] { run(); });
   ::pthread_setname_np(thread_.native_handle(), "state-lease");
 }

@@ -98,6 +98,7 @@ export function App() {
   const caller = useResource('/caller').value;
   const automation = useResource('/automation').value;
   const dark = theme.value === 'dark';
+  if (caller && !caller.mayRead) return <main id="main"><LoginPage /></main>;
   return (
     <CallerContext.Provider value={caller}>
       <a class="skip" href="#main" onClick={skipToContent}>Skip to the content</a>

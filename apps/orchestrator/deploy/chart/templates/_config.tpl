@@ -35,6 +35,8 @@
 {{- if .Values.auth.enabled }}
 {{- $config = merge $config (dict "AuthenticationMethod" "basic" "HTTPAuthUser" .Values.auth.user
   "HTTPAuthPassword" "${file:/etc/orchestrator/auth/password}") }}
+{{- else }}
+{{- $_ := set $config "AuthenticationMethod" "none" }}
 {{- end }}
 {{- if .Values.services.clusters }}
 {{- $masters := dict }}

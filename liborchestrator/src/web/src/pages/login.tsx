@@ -10,12 +10,13 @@ function reloadCaller(): void {
   changes.group.value++;
 }
 
-function TokenLogin() {
+function TokenLogin({ onDone }: { onDone: () => void }) {
   return (
     <>
       <p>Get a token on the machine of any server, and use it at once:</p>
       <pre>orchestrator -c access-token -owner NAME</pre>
-      <ActionForm path="/login" label="Log in" onDone={reloadCaller}>
+      <p>An API token works too. One with the role <code>viewer</code> gives a read-only login.</p>
+      <ActionForm path="/login" label="Log in" onDone={onDone}>
         <label>
           Access token
           <input name="publicToken" type="password" autocomplete="one-time-code" required />
@@ -26,10 +27,13 @@ function TokenLogin() {
 }
 
 function LoginOptions({ caller }: { caller: Caller }) {
+  if (!caller.mayRead) return <TokenLogin onDone={() => location.reload()} />;
   if (caller.isServerReadOnly) return <p>Nobody may change anything: the server runs with <code>ReadOnly</code>.</p>;
   switch (caller.method) {
+    case 'local':
     case 'token':
-      return caller.mayChange ? <ActionForm path="/logout" label="Log out" onDone={reloadCaller} /> : <TokenLogin />;
+      if (caller.method === 'local' && caller.mayChange && !caller.user) return <p>Your browser runs on the server's host, as root or as the server's user.</p>;
+      return caller.mayChange || caller.user ? <ActionForm path="/logout" label="Log out" onDone={reloadCaller} /> : <TokenLogin onDone={reloadCaller} />;
     case 'proxy':
       return <p>The proxy in front of this server logs you in. Those in <code>PowerAuthUsers</code> or <code>PowerAuthGroups</code> may act.</p>;
     case 'basic':
@@ -52,7 +56,7 @@ export function LoginPage() {
           <section class="panel">
             <header>
               <h2>{caller.user ? `You are ${caller.user}` : 'You are anonymous'}</h2>
-              <Tag level={caller.mayChange ? 'ok' : 'notice'}>{caller.mayChange ? 'may act' : 'may only look'}</Tag>
+              <Tag level={caller.mayChange ? 'ok' : 'notice'}>{caller.mayChange ? 'may act' : caller.mayRead ? 'may only look' : 'must log in'}</Tag>
             </header>
             <LoginOptions caller={caller} />
           </section>
