@@ -49,7 +49,7 @@ std::optional<ApiToken> parse_api_token_row(const state::KeyValue& row) {
                     text("created_by"),
                     time("created_at"),
                     time("expires_at"),
- value.as_object().contains("restoration") ? std::optional(text("restoration")) : std::nullopt};
+                    value.as_object().contains("restoration") ? std::optional(text("restoration")) : std::nullopt};
   } catch (const std::exception&) {
     return std::nullopt;
   }
@@ -71,8 +71,7 @@ bool is_among_clusters(const topology::Cluster& cluster, const std::string& patt
   return whole && (whole->matches(cluster.alias) || whole->matches(cluster.name));
 }
 
-boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(const ApiServices& services,
-                                                                       std::string token) {
+boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(const ApiServices& services, std::string token) {
   const auto rest = token.substr(std::min(token.size(), http::api_token_prefix.size()));
   const auto name = rest.substr(0, rest.rfind('_'));
   if (!is_api_token_name(name)) {
@@ -84,7 +83,8 @@ boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(const Api
   const auto known = parse_api_token_row(row);
   const auto digest = digest_of(token);
   if (!known || known->digest.size() != digest.size() ||
-      CRYPTO_memcmp(known->digest.data(), digest.data(), digest.size()) != 0 || !why_invalid(*known, services).empty()) {
+      CRYPTO_memcmp(known->digest.data(), digest.data(), digest.size()) != 0 ||
+      !why_invalid(*known, services).empty()) {
     co_return std::nullopt;
   }
   http::Identity holder;

@@ -37,7 +37,7 @@ struct ApiToken {
 [[nodiscard]] bool is_among_clusters(const topology::Cluster& cluster, const std::string& pattern);
 
 // Looks the token up in this node's copy of the state. Nothing when it is not valid or cannot be looked up.
-[[nodiscard]] boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(
-    const ApiServices& services, std::string token);
+[[nodiscard]] boost::asio::awaitable<std::optional<http::Identity>> api_token_holder(const ApiServices& services,
+                                                                                     std::string token);
 
 }  // namespace orchestrator::api

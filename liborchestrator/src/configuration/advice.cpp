@@ -48,7 +48,8 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
   if (is_open && (!access.user.empty() || !access.password.empty())) {
     advise(advice, "HTTPAuthUser", "is ignored with AuthenticationMethod none: anybody may make changes");
   }
-  if (is_open && served.listen_socket.empty() && !configuration.api_tls.use_mutual_tls && served.allowed_hosts.empty()) {
+  if (is_open && served.listen_socket.empty() && !configuration.api_tls.use_mutual_tls &&
+      served.allowed_hosts.empty()) {
     advise(advice, "HTTPAllowedHosts",
            "is not set, and no password is required: a web page can control this server through DNS rebinding, even "
            "on a loopback address; list the host names that clients use, or [\"localhost\"]");
@@ -81,7 +82,8 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
 
 bool needs_note_on_other_hosts(const Configuration& configuration) {
   const auto& address = configuration.http.listen_address;
-  const bool is_loopback = address.starts_with("127.") || address.starts_with("localhost:") || address.starts_with("[::1]");
+  const bool is_loopback =
+      address.starts_with("127.") || address.starts_with("localhost:") || address.starts_with("[::1]");
   return configuration.authentication.method == AuthenticationMethod::local && !configuration.api_tls.use_mutual_tls &&
          (!is_loopback || !configuration.http.listen_socket.empty());
 }

@@ -14,7 +14,8 @@ namespace orchestrator {
 // For a node that other hosts can reach, and that does not say who may use it. Follows the key's name.
 inline constexpr std::string_view note_on_other_hosts =
     "is not set, so other hosts and proxies get only health checks without a token. Give them tokens "
-    "(orchestrator-client create-api-token), set a password (\"AuthenticationMethod\": \"basic\"), or admit everybody, as "
+    "(orchestrator-client create-api-token), set a password (\"AuthenticationMethod\": \"basic\"), or admit everybody, "
+    "as "
     "the Go program does (\"AuthenticationMethod\": \"none\")";
 [[nodiscard]] bool needs_note_on_other_hosts(const Configuration& configuration);
 

@@ -92,9 +92,10 @@ struct Spelling {
 };
 
 constexpr std::array authentication_methods = {
-    Spelling{AuthenticationMethod::local, ""}, Spelling{AuthenticationMethod::none, "none"},      Spelling{AuthenticationMethod::basic, "basic"},
-    Spelling{AuthenticationMethod::multi, "multi"}, Spelling{AuthenticationMethod::proxy, "proxy"},
-    Spelling{AuthenticationMethod::token, "token"}, Spelling{AuthenticationMethod::oauth, "oauth"},
+    Spelling{AuthenticationMethod::local, ""},      Spelling{AuthenticationMethod::none, "none"},
+    Spelling{AuthenticationMethod::basic, "basic"}, Spelling{AuthenticationMethod::multi, "multi"},
+    Spelling{AuthenticationMethod::proxy, "proxy"}, Spelling{AuthenticationMethod::token, "token"},
+    Spelling{AuthenticationMethod::oauth, "oauth"},
 };
 constexpr std::array log_formats = {Spelling{LogFormat::text, "text"}, Spelling{LogFormat::text, ""},
                                     Spelling{LogFormat::json, "json"}};

@@ -22,7 +22,7 @@ constexpr Key connection_keys[] = {
     Key{"MySQLTopologyUseMutualTLS", topology<&TopologyConnectionSettings::use_mutual_tls>,
         "Always connect with TLS, and with the client certificate if one is set."},
     Key{"MySQLTopologyUseMixedTLS", topology<&TopologyConnectionSettings::use_mixed_tls>,
-        "Use TLS only where the server or the account requires it."},
+        "Use TLS with each server that offers it. With MySQLTopologySSLCAFile, its certificate and name are verified."},
     Key{"MySQLTopologyMaxAllowedPacket", topology<&TopologyConnectionSettings::max_allowed_packet>,
         "Not needed: the client library takes packets of up to 1 GiB."}
         .range(-1, 1 << 30)

@@ -89,6 +89,7 @@ class Loader {
     place_data_file();
     append_consequences(apply_rules(draft_));
     for (const auto& entry : values.topology.servers) check_entry("Servers", entry.match, entry.overrides);
+    collect_secrets(values);
     LoadOutcome outcome;
     outcome.log_format = values.general.log_format;
     if (!has_error(diagnostics_)) outcome.configuration = std::move(values);

@@ -81,9 +81,10 @@ bool says_nothing(std::string_view printed) {
 }
 
 // If one of these is misspelled and ignored, more people have access than was meant.
-constexpr auto access_keys = std::to_array<std::string_view>(
-    {"AuthenticationMethod", "AuthGroupsHeader", "AuthUserHeader", "HTTPAllowedHosts", "HTTPAuthPassword", "HTTPAuthUser",
-     "PowerAuthGroups", "PowerAuthUsers", "RaftSSLValidNames", "ReadOnly", "SSLValidOUs", "UseMutualTLS", "UseSSL"});
+constexpr auto access_keys =
+    std::to_array<std::string_view>({"AuthenticationMethod", "AuthGroupsHeader", "AuthUserHeader", "HTTPAllowedHosts",
+                                     "HTTPAuthPassword", "HTTPAuthUser", "PowerAuthGroups", "PowerAuthUsers",
+                                     "RaftSSLValidNames", "ReadOnly", "SSLValidOUs", "UseMutualTLS", "UseSSL"});
 
 // More than these in one file are counted, not listed: it is hardly a configuration file.
 constexpr std::size_t most_unknown_names = 50;

@@ -97,6 +97,7 @@ struct RecoverySettings {
 
 // Commands run by the shell, in order, and how long each command of a list may take; 0 is no limit.
 struct HookSettings {
+  std::vector<Secret> secrets;  // of the whole configuration, which are masked in the output
   std::string shell = "bash";
   std::chrono::seconds timeout{0};  // read only through those of the lists
   std::vector<std::string> on_failure_detection;

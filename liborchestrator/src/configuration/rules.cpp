@@ -106,7 +106,9 @@ class Rules {
     }
     switch (settings.method) {
       case AuthenticationMethod::local:
-        if (!settings.password.empty()) error("HTTPAuthPassword", "has no effect without AuthenticationMethod; set that to basic, or remove the password");
+        if (!settings.password.empty())
+          error("HTTPAuthPassword",
+                "has no effect without AuthenticationMethod; set that to basic, or remove the password");
         break;
       case AuthenticationMethod::none:
       case AuthenticationMethod::token:

@@ -72,6 +72,25 @@ topology::Result<Secret> secret_in(std::string_view bytes, std::string path) {
   return Secret(std::move(*text), std::move(path));
 }
 
+void collect_secrets(Configuration& configuration) {
+  std::vector<Secret> secrets;
+  const auto add = [&secrets](Configuration* values) {
+    if (values == nullptr) return;
+    for (const auto& [key, secret] : expandable_secrets(*values)) {
+      if (!secret->empty()) secrets.push_back(*secret);
+    }
+  };
+  add(&configuration);
+  for (const auto& entry : configuration.topology.servers) add(entry.overrides.values.get());
+  for (const auto& entry : configuration.recovery.clusters) add(entry.overrides.values.get());
+  // One secret may contain another, so the longer one is masked first.
+  std::ranges::sort(secrets, std::greater(), [](const Secret& each) {
+    return std::pair(each.reveal().size(), std::string_view(each.reveal()));
+  });
+  secrets.erase(std::ranges::unique(secrets).begin(), secrets.end());
+  configuration.hooks.secrets = std::move(secrets);
+}
+
 SecretFiles read_secret_files(Configuration& configuration) {
   SecretFiles files;
   auto& account = configuration.topology;
@@ -87,6 +106,7 @@ SecretFiles read_secret_files(Configuration& configuration) {
   read_own_secrets(configuration, files);
   for (auto& entry : account.servers) read_entry_secrets(entry.overrides, files);
   for (auto& entry : configuration.recovery.clusters) read_entry_secrets(entry.overrides, files);
+  collect_secrets(configuration);
   return files;
 }
 

@@ -16,6 +16,9 @@ inline constexpr std::size_t largest_credentials_file = std::size_t{64} * 1024;
 // Without the line breaks at the end of a file.
 [[nodiscard]] topology::Result<Secret> secret_in(std::string_view bytes, std::string path);
 
+// Sets HookSettings::secrets.
+void collect_secrets(Configuration& configuration);
+
 struct SecretFiles {
   std::set<std::string> changed;
   std::set<std::string> lost;  // empty, missing or not regular; their secrets keep their values

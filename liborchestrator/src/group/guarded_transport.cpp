@@ -73,10 +73,11 @@ asio::awaitable<Result<std::string>> GuardedTransport::on_request(NodeId from, s
     auto asking = hooks_.admits(from);
     const bool is_admitted = co_await std::move(asking);
     if (!is_admitted) {
-      co_return make_error(Errc::connection_failed,
-                           "the node at " + hooks_.identity().address +
-                               " admits only nodes that it can reach at an address in its RaftNodes; add this node there, "
-                               "or run raft-add-peer with this node's address");
+      co_return make_error(
+          Errc::connection_failed,
+          "the node at " + hooks_.identity().address +
+              " admits only nodes that it can reach at an address in its RaftNodes; add this node there, "
+              "or run raft-add-peer with this node's address");
     }
   }
   Result<std::string> answer = co_await handler_->on_request(std::move(from), std::move(request));

@@ -76,7 +76,9 @@ std::string refound_blocker(const NodeIdentity& survivor, const Answers& answers
     }
     if (relation != Relation::same_group) continue;
     if (!answer->leader.empty()) return has_leader(address);
-    const auto has_answered = [&name = answer->id](const Member& voter) { return member_name(voter.id) == member_name(name); };
+    const auto has_answered = [&name = answer->id](const Member& voter) {
+      return member_name(voter.id) == member_name(name);
+    };
     if (std::ranges::any_of(survivor.configuration.voters, has_answered)) alive.insert(answer->address);
     if (std::pair(answer->last_term, answer->last_index) > std::pair(survivor.last_term, survivor.last_index)) {
       ahead = address;

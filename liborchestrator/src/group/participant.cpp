@@ -60,7 +60,8 @@ Participant::Participant(asio::any_io_executor executor, GroupOptions options, S
       transport_(runtime_, make_transport(),
                  {.identity = [this] { return watch_.identity(); },
                   .on_caller = [this](const NodeIdentity& caller) { watch_.on_caller(caller); },
-                  .admits = options_.admits_anybody ? GuardedTransport::Admits() : std::bind_front(&Participant::is_expected, this)}),
+                  .admits = options_.admits_anybody ? GuardedTransport::Admits()
+                                                    : std::bind_front(&Participant::is_expected, this)}),
       node_(node_options(), {runtime_, *log_, *snapshots_, transport_, state},
             [this](const NodeEvent& event) { on_event(event); }),
       watch_({.runtime = runtime_,

@@ -16,7 +16,8 @@ HookList hook_list(const HookSettings& settings, HookMoment moment) {
           .commands = settings.*keys.commands,
           .time_limit = settings.*keys.time_limit,
           .failure = keys.may_refuse ? HookFailure::ends_the_list : HookFailure::is_reported,
-          .shares_time_limit = moment == HookMoment::rescue};
+          .shares_time_limit = moment == HookMoment::rescue,
+          .secrets = settings.secrets};
 }
 
 std::vector<std::string> programs_of(const HookList& list) {

@@ -26,6 +26,7 @@ struct HookList {
   bool shares_time_limit = false;        // the limit is for all commands together
   bool dies_with_server = false;         // a command that is waited for ends even if the server is killed
   std::function<void(std::string line)> on_progress{};  // see HookProcessTerms
+  std::vector<Secret> secrets{};                        // masked in the output
 };
 
 [[nodiscard]] HookList hook_list(const HookSettings& settings, HookMoment moment);

@@ -55,6 +55,14 @@ void hide_command(std::string& output, std::string_view command) {
   }
 }
 
+// A very short secret would match ordinary words, and could be told from where it is masked.
+void mask_secrets(std::string& output, const std::vector<Secret>& secrets) {
+  constexpr std::size_t shortest = 6;
+  for (const auto& secret : secrets) {
+    if (secret.reveal().size() >= shortest) boost::algorithm::replace_all(output, secret.reveal(), Secret::redacted);
+  }
+}
+
 // Ends the command when the coroutine that waits for it is destroyed.
 class Waiting {
  public:
@@ -90,10 +98,11 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
       if (self->stopped_) {
         result.ending = HookEnding::cancelled;
       } else if (prepared.in_background) {
-        result = self->start_in_background(shell, label);
+        result = self->start_in_background(shell, label, list.secrets);
       } else {
         result = co_await self->run_one(shell, list, recovery_uid);
         hide_command(result.output, shell.text);
+        mask_secrets(result.output, list.secrets);
         if (list.shares_time_limit) list.time_limit = std::max(list.time_limit - result.duration, shortest_limit);
       }
       self->tell(label, result.to_string());
@@ -151,8 +160,9 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
 
   asio::awaitable<HookResult> run_one(const ShellCommand& shell, const HookList& list,
                                       const std::string& recovery_uid) {
-    const auto on_progress = [show = list.on_progress, command = shell.text](std::string line) {
+    const auto on_progress = [show = list.on_progress, command = shell.text, secrets = list.secrets](std::string line) {
       hide_command(line, command);
+      mask_secrets(line, secrets);
       if (show) show(topology::log_text(line));
     };
     const auto process = start(shell, list.time_limit, awaited_, on_progress);
@@ -163,21 +173,24 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     co_return process->result();
   }
 
-  HookResult start_in_background(const ShellCommand& shell, const Label& label) {
+  HookResult start_in_background(const ShellCommand& shell, const Label& label, const std::vector<Secret>& secrets) {
     constexpr std::chrono::milliseconds no_limit{0};
     auto process = start(shell, no_limit, in_background_);
     HookResult result{.ending = HookEnding::in_background, .problem = process->result().problem};
     if (result.problem.empty()) {
       logged_tasks(executor_).spawn("following a background hook",
-                                    follow(shared_from_this(), std::move(process), label));
+                                    follow(shared_from_this(), std::move(process), label, secrets));
     }
     return result;
   }
 
-  static asio::awaitable<void> follow(std::shared_ptr<State> self, std::shared_ptr<HookProcess> process, Label label) {
+  static asio::awaitable<void> follow(std::shared_ptr<State> self, std::shared_ptr<HookProcess> process, Label label,
+                                      std::vector<Secret> secrets) {
     co_await process->wait();
-    self->tell(label, process->result().to_string());
-    self->tell_ended(label, process->result());
+    auto result = process->result();
+    mask_secrets(result.output, secrets);
+    self->tell(label, result.to_string());
+    self->tell_ended(label, result);
   }
 
   asio::any_io_executor executor_;

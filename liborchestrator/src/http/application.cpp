@@ -137,6 +137,7 @@ asio::awaitable<Response> Application::handle(Request request) {
   if (gets_problems) {
     response = as_problem(std::move(response));
   }
+  response.is_repeatable = running.route == nullptr || running.route->effect == Effect::reads;
   hooks_.answered(running, response.status);
   if (response.body.size() >= smallest_worth_compressing && !response.headers.find("Content-Encoding")) {
     if (!response.headers.find("Vary")) {  // the leader has seen to it
@@ -199,8 +200,9 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
     refusal.headers.add("Retry-After", "1");
     co_return refusal;
   }
-  RequestContext context{std::move(request),   std::move(match->parameters), identity->user,
-                         identity->may_change, identity->clusters,           identity->session, identity->is_anonymous, identity->may_read};
+  RequestContext context{
+      std::move(request), std::move(match->parameters), identity->user,    identity->may_change, identity->clusters,
+      identity->session,  identity->is_anonymous,       identity->may_read};
   auto response = co_await call(route, std::move(context));
   co_return response;
 }
@@ -237,7 +239,8 @@ std::optional<LeaderTrouble> Application::refusal_by_follower(const Route& route
   return std::nullopt;
 }
 
-asio::awaitable<Response> Application::forward(const Route& route, Request request, LeaderAt leader, Standing standing) {
+asio::awaitable<Response> Application::forward(const Route& route, Request request, LeaderAt leader,
+                                               Standing standing) {
   const auto path = request.path;
   const auto node = parse_node_address(leader.uri);
   if (!node) {

@@ -132,7 +132,8 @@ class Application {
   [[nodiscard]] boost::asio::awaitable<Response> call(const Route& route, RequestContext context);
   [[nodiscard]] std::optional<LeaderTrouble> refusal_by_follower(const Route& route, const Request& request,
                                                                  const Leadership& leadership) const;
-  [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader, Standing standing);
+  [[nodiscard]] boost::asio::awaitable<Response> forward(const Route& route, Request request, LeaderAt leader,
+                                                         Standing standing);
   [[nodiscard]] Response refusal_without_route(const Request& request) const;
   [[nodiscard]] bool wants_problems(std::string_view path) const;
   void tell_cut_off(const RunningRequest& request);

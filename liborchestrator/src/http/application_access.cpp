@@ -16,7 +16,8 @@ constexpr std::string_view how_to_identify =
 
 // Looking a token up costs a query. What anybody may change is still audited with a name.
 bool needs_identity(const Route& route, const Identity& identity) {
-  return (!identity.may_read && !route.is_public) || route.access == Access::authorized || route.access == Access::identified || route.effect == Effect::writes;
+  return (!identity.may_read && !route.is_public) || route.access == Access::authorized ||
+         route.access == Access::identified || route.effect == Effect::writes;
 }
 
 }  // namespace
@@ -31,9 +32,9 @@ std::variant<Identity, Response> Application::authenticate(const Request& reques
   }
   using HostCheck = AuthenticationPolicy::HostCheck;
   const auto& policy = authenticator_.policy();
-  const bool checks_host = policy.host_check == HostCheck::all ||
-                           (policy.host_check == HostCheck::browsers && is_from_browser(request) &&
-                            !authenticator_.has_node_key(request));
+  const bool checks_host =
+      policy.host_check == HostCheck::all ||
+      (policy.host_check == HostCheck::browsers && is_from_browser(request) && !authenticator_.has_node_key(request));
   if (checks_host && !is_allowed_host(request.host, policy.allowed_hosts)) {
     return text_response(403, "403 forbidden: the Host of the request is not in HTTPAllowedHosts");
   }
@@ -203,7 +204,8 @@ std::optional<Response> Application::refusal_of_caller(const Route& route, const
     return std::nullopt;
   }
   const bool lacks_identity = is_local && policy.mutations == Mutations::allowed;
-  return unauthorized(request, lacks_identity ? "other local users may only read; " + std::string(how_to_identify) : "");
+  return unauthorized(request,
+                      lacks_identity ? "other local users may only read; " + std::string(how_to_identify) : "");
 }
 
 Response Application::unauthorized(const Request& request, const std::string& reason) const {

@@ -54,7 +54,8 @@ struct AuthenticationPolicy {
   std::string exempt_path;  // StatusEndpoint unless StatusOUVerify; "" for none
 };
 
-// The cookie access-token: "public:secret", or an API token, which has no public part. Whether it is true is for who keeps the tokens to say.
+// The cookie access-token: "public:secret", or an API token, which has no public part. Whether it is true is for who
+// keeps the tokens to say.
 struct AccessClaim {
   std::string public_token;
   std::string secret;

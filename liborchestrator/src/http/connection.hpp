@@ -48,28 +48,30 @@ struct Site {
   std::string tls_stamp;  // of the files that were last read
   bool stopping = false;  // no further requests
   mutable std::size_t pending_body_bytes = 0;
+  mutable std::size_t pending_answer_bytes = 0;
 };
 
-// One request's share of Limits::pending_body_bytes. The site must outlive it.
-class BodyReservation {
+// One request's share of a sum of Site, which must outlive it.
+class Reservation {
  public:
-  explicit BodyReservation(const Site& site) : site_(site) {}
-  ~BodyReservation() { site_.pending_body_bytes -= bytes_; }
-  BodyReservation(const BodyReservation&) = delete;
-  BodyReservation& operator=(const BodyReservation&) = delete;
+  Reservation(std::size_t& sum, std::size_t limit) : sum_(sum), limit_(limit) {}
+  ~Reservation() { sum_ -= bytes_; }
+  Reservation(const Reservation&) = delete;
+  Reservation& operator=(const Reservation&) = delete;
 
-  // At most once. False when there is no room.
+  // At most once. False when others have taken the room.
   [[nodiscard]] bool take(std::size_t bytes) {
-    if (site_.pending_body_bytes + bytes > site_.options.limits.pending_body_bytes) {
+    if (sum_ > 0 && sum_ + bytes > limit_) {
       return false;
     }
     bytes_ = bytes;
-    site_.pending_body_bytes += bytes;
+    sum_ += bytes;
     return true;
   }
 
  private:
-  const Site& site_;
+  std::size_t& sum_;
+  std::size_t limit_;
   std::size_t bytes_ = 0;
 };
 
@@ -186,7 +188,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     RequestParser parser;
     parser.header_limit(static_cast<std::uint32_t>(limits().header_bytes));
     parser.body_limit(limits().body_bytes);
-    BodyReservation reservation(*site_);
+    Reservation reservation(site_->pending_body_bytes, limits().pending_body_bytes);
     stalled_since = std::chrono::steady_clock::now();
     auto arrival = co_await read_request(parser, reservation);
     if (!arrival.request && !arrival.refusal) {
@@ -210,8 +212,17 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     if (request.headers.find("Authorization") || request.headers.find("Cookie")) {
       credentials = {request.method, request.target, request.path, {}, request.headers, request.host, {}, request.peer};
     }
-    const auto response = co_await answer_to(std::move(request));
+    auto response = co_await answer_to(std::move(request));
     occupation_ = Occupation::busy;
+    Reservation room(site_->pending_answer_bytes, limits().pending_answer_bytes);
+    if (response.is_repeatable && response.body.size() > limits().small_answer_bytes &&
+        !room.take(response.body.size())) {
+      std::string().swap(response.body);  // an assignment would keep the memory
+      response =
+          text_response(503, "503 other clients have not yet read " +
+                                 std::to_string(limits().pending_answer_bytes >> 20U) + " MiB of answers; try again");
+      response.headers.add("Retry-After", "1");
+    }
     if (site_->options.events && is_event_stream(response) && !head_only) {
       occupation_ = Occupation::idle;
       co_await write_events(response, credentials);
@@ -242,7 +253,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   }
 
   // Nothing when the body may be read.
-  std::optional<Response> refusal_of_body(Admission admission, RequestParser& parser, BodyReservation& reservation) {
+  std::optional<Response> refusal_of_body(Admission admission, RequestParser& parser, Reservation& reservation) {
     if (admission.refusal) {
       return std::move(admission.refusal);
     }
@@ -259,7 +270,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   }
 
   // The references point into the caller's frame.
-  boost::asio::awaitable<Arrival> read_request(RequestParser& parser, BodyReservation& reservation) {
+  boost::asio::awaitable<Arrival> read_request(RequestParser& parser, Reservation& reservation) {
     Arrival arrival;
     lowest().expires_after(limits().header_time);
     const auto [head_code, head_size] =

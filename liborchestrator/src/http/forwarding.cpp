@@ -74,7 +74,8 @@ bool was_forwarded(const Request& request) {
 Headers headers_for_leader(const Request& request, std::string_view node_name) {
   auto left_out = fields_of_connection(request.headers);
   const bool has_address = !request.peer.address.empty();
-  left_out.insert(left_out.end(), {"Host", "Accept-Encoding", "Expect", forwarded_by_field, node_key_field, standing_field});
+  left_out.insert(left_out.end(),
+                  {"Host", "Accept-Encoding", "Expect", forwarded_by_field, node_key_field, standing_field});
   if (has_address) {
     left_out.push_back(forwarded_for_field);
   }

@@ -68,6 +68,7 @@ struct Response {
   Headers headers;  // beside Content-Type, Content-Length, Date, Server and Connection, which the server writes
   // The answer to a HEAD that came from elsewhere: how long its body would be. The body is empty then.
   std::optional<std::uint64_t> absent_body_bytes;
+  bool is_repeatable = true;  // the request has changed nothing, so status 503 may take the place of this answer
 };
 
 // A text of one line, ended by a newline.

@@ -20,8 +20,8 @@ bool may_be_cross_site(const Request& request) {
 }
 
 bool is_proxied(const Request& request) {
-  constexpr auto fields = std::to_array<std::string_view>(
-      {"Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", forwarded_by_field});
+  constexpr auto fields = std::to_array<std::string_view>({"Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host",
+                                                           "X-Forwarded-Proto", "X-Real-IP", forwarded_by_field});
   return std::ranges::any_of(fields, [&](std::string_view name) { return request.headers.find(name).has_value(); });
 }
 

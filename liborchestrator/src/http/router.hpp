@@ -35,10 +35,10 @@ class PathParameters {
 struct RequestContext {
   Request request;
   PathParameters parameters;
-  std::string user;         // empty when the authentication method knows no users
-  bool may_change = false;  // known to routes of Access::identified and Access::authorized
-  std::string clusters{};   // the pattern of an API token; empty for all clusters
-  std::string session{};    // the public token of a valid access-token cookie
+  std::string user;           // empty when the authentication method knows no users
+  bool may_change = false;    // known to routes of Access::identified and Access::authorized
+  std::string clusters{};     // the pattern of an API token; empty for all clusters
+  std::string session{};      // the public token of a valid access-token cookie
   bool is_anonymous = false;  // see Identity
   bool may_read = true;       // likewise
 };

@@ -25,6 +25,9 @@ struct Limits {
   // A body up to this size is always read. Larger ones need a trusted caller and share pending_body_bytes.
   std::size_t small_body_bytes = 16 * 1024;
   std::size_t pending_body_bytes = 32 * 1024 * 1024;
+  // Larger answers share pending_answer_bytes until their clients have read them. One is always sent.
+  std::size_t small_answer_bytes = 1024 * 1024;
+  std::size_t pending_answer_bytes = 64 * 1024 * 1024;
   std::size_t connections = 1024;  // at the limit, a new one replaces the one that has been stalled longest
   std::chrono::milliseconds header_time{10'000};  // from a connection or a request's first byte to its last header
   std::chrono::milliseconds body_time{30'000};

@@ -105,6 +105,7 @@ std::shared_ptr<CommandTarget> make_commands(const asio::any_io_executor& execut
                                              HookList list, const std::string& prefix,
                                              const Publishing::MayWrite& may_write) {
   list.shell = settings.hooks.shell;
+  list.secrets = settings.hooks.secrets;
   list.time_limit = settings.hooks.publish_master_timeout;
   list.failure = HookFailure::is_reported;
   list.dies_with_server = true;

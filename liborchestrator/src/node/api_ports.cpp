@@ -211,7 +211,9 @@ api::GroupControl::Outcome<void> ServerGroup::yield(std::string to) {
 api::GroupControl::Outcome<std::string> ServerGroup::add(std::string address) {
   constexpr std::chrono::seconds time_to_join{3};
   const auto wanted = complete(address);
-  const auto is_member = [&] { return std::ranges::count(group_.status().members, wanted, &group::GroupMember::address) > 0; };
+  const auto is_member = [&] {
+    return std::ranges::count(group_.status().members, wanted, &group::GroupMember::address) > 0;
+  };
   if (!is_member() && !group_.admits_anybody()) {
     std::vector<state::Command> commands;
     commands.emplace_back(state::PutKeyValue{invitation(wanted)});

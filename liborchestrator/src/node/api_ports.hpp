@@ -64,7 +64,8 @@ class StoreSubmission final : public api::MasterSubmission {
 class ServerGroup final : public api::GroupControl {
  public:
   // What the group's addresses have when they are written without a port.
-  ServerGroup(group::Group& group, StateClient& state, std::uint16_t default_port) : group_(group), state_(state), default_port_(default_port) {}
+  ServerGroup(group::Group& group, StateClient& state, std::uint16_t default_port)
+      : group_(group), state_(state), default_port_(default_port) {}
 
   Outcome<void> yield(std::string to) override;
   Outcome<std::string> add(std::string address) override;

@@ -57,7 +57,8 @@ http::AuthenticationMethod method_of(AuthenticationMethod method) {
 std::vector<std::string> allowed_hosts(const Configuration& configuration) {
   auto names = configuration.http.allowed_hosts;
   boost::system::error_code ignored;
-  names.insert(names.end(), {boost::asio::ip::host_name(ignored), configuration.raft.advertise, configuration.http.listen_address});
+  names.insert(names.end(),
+               {boost::asio::ip::host_name(ignored), configuration.raft.advertise, configuration.http.listen_address});
   if (const auto advertised = http::parse_node_address(configuration.http.advertise)) names.push_back(advertised->host);
   return names;
 }

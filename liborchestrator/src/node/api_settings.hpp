@@ -18,7 +18,8 @@ namespace orchestrator {
 [[nodiscard]] std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& configuration,
                                                                    const std::string& hostname);
 [[nodiscard]] api::ApiPaths api_paths(const Configuration& configuration);
-[[nodiscard]] http::AuthenticationPolicy authentication_policy(const Configuration& configuration, std::string node_key);
+[[nodiscard]] http::AuthenticationPolicy authentication_policy(const Configuration& configuration,
+                                                               std::string node_key);
 [[nodiscard]] http::ServerOptions http_options(const Configuration& configuration);
 // How this node asks the one that leads.
 [[nodiscard]] http::LeaderClientOptions leader_client_options(const Configuration& configuration);

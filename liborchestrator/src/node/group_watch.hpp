@@ -22,8 +22,10 @@ namespace orchestrator {
 // it.
 class GroupWatch {
  public:
-  GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration, const group::Group& group, NodeHealth& health)
-      : configuration_(configuration), group_(group),
+  GroupWatch(const boost::asio::any_io_executor& executor, const Configuration& configuration,
+             const group::Group& group, NodeHealth& health)
+      : configuration_(configuration),
+        group_(group),
         health_(health),
         task_(logged_tasks(executor), "the check of the group's members", std::chrono::seconds(1),
               [this] { return check(); }) {}

@@ -146,8 +146,8 @@ http::Result<void> HttpService::start() {
   hooks.log_failure = [](const std::string& line) { log_error("{}", line); };
   auto router = make_router();
   auto events = api::add_event_routes(router, services_, configuration.http.url_prefix);
-  application_.emplace(std::move(router), authentication_policy(configuration, parts_.group.api_key()), std::move(hooks),
-                       std::move(*forwarding));
+  application_.emplace(std::move(router), authentication_policy(configuration, parts_.group.api_key()),
+                       std::move(hooks), std::move(*forwarding));
   auto options = http_options(configuration);
   options.log = [](const std::string& line) { log_warning("{}", line); };
   options.events = std::move(events);

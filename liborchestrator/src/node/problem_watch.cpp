@@ -70,7 +70,8 @@ asio::awaitable<void> ProblemWatch::send(api::ProblemNotice notice) {
     HookList list{.name = "OnProblemProcesses",
                   .shell = settings_.shell,
                   .commands = settings_.on_problem,
-                  .time_limit = settings_.on_problem_timeout};
+                  .time_limit = settings_.on_problem_timeout,
+                  .secrets = settings_.secrets};
     std::vector<HookText> texts{{"ORC_PROBLEM_ID", {"problemID"}, notice.id},
                                 {"ORC_PROBLEM_STATE", {"problemState"}, std::string(notice.state())},
                                 {"ORC_PROBLEM_LEVEL", {"problemLevel"}, notice.level},

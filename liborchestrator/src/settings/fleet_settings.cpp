@@ -73,12 +73,14 @@ topology::mysql::AttributeOfHost attribute_of_host(std::optional<Pattern> patter
 topology::mysql::TlsOptions tls_options(const TopologyConnectionSettings& connection) {
   using topology::mysql::TlsMode;
   topology::mysql::TlsOptions tls;
+  const bool verifies = !connection.ssl_ca_file.empty() && !connection.ssl_skip_verify;
   if (connection.use_mutual_tls) {
     tls.mode = connection.ssl_skip_verify ? TlsMode::required : TlsMode::verify_identity;
   } else {
-    tls.mode = connection.use_mixed_tls ? TlsMode::when_demanded : TlsMode::off;
+    tls.mode = !connection.use_mixed_tls ? TlsMode::off : verifies ? TlsMode::verify_if_offered : TlsMode::preferred;
   }
-  tls.ca_file = connection.ssl_ca_file;
+  // The client libraries verify the chain whenever they are given an authority.
+  tls.ca_file = tls.mode == TlsMode::preferred ? "" : connection.ssl_ca_file;
   tls.certificate_file = connection.ssl_cert_file;
   tls.key_file = connection.ssl_private_key_file;
   return tls;

@@ -129,7 +129,8 @@ std::string describe_next(const Options& options) {
   };
   const std::string install = "install -m 0640 -g orchestrator ";
   constexpr std::string_view read_only_login =
-      "For a read-only login, use this token as the password:\n  orchestrator-client create-api-token --name NAME --role viewer\n";
+      "For a read-only login, use this token as the password:\n  orchestrator-client create-api-token --name NAME "
+      "--role viewer\n";
   if (options.nodes.empty()) {
     return fmt::format(
         "\nNext, start orchestrator:\n"

@@ -129,7 +129,8 @@ Response asset_response(const RequestContext& context) {
 
 void add_web_pages(http::Router& router, const std::string& url_prefix) {
   const auto add = [&](const std::string& path, http::SyncHandler handler) {
-    http::Route route{url_prefix + path, http::Access::anyone, http::Effect::reads, std::move(handler), http::Answers::here};
+    http::Route route{url_prefix + path, http::Access::anyone, http::Effect::reads, std::move(handler),
+                      http::Answers::here};
     route.is_public = true;  // the pages hold no data
     router.add(std::move(route));
   };

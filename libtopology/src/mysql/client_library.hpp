@@ -68,6 +68,8 @@ class ClientConnection {
   [[nodiscard]] virtual std::string error_text() const = 0;
   // The connect has failed with ECONNREFUSED. False also when the library hides the cause.
   [[nodiscard]] virtual bool is_port_closed() const noexcept { return false; }
+  // The server's greeting has been read, and offers no TLS. Also after a connect that has failed.
+  [[nodiscard]] virtual bool lacks_tls() const noexcept = 0;
 
   // -1 when there is none.
   [[nodiscard]] virtual int socket() const noexcept = 0;

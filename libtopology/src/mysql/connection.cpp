@@ -16,6 +16,7 @@
 #include "core/error_numbers.hpp"
 #include "core/network_time.hpp"
 #include "mysql/blocking_calls.hpp"
+#include "mysql/received_bytes.hpp"
 #include "mysql/server_error.hpp"
 #include "net/tasks.hpp"
 
@@ -28,10 +29,10 @@ namespace {
 WithTls first_tls(TlsMode mode) noexcept {
   switch (mode) {
     case TlsMode::off:
-    case TlsMode::when_demanded:
       return WithTls::no;
     case TlsMode::preferred:
       return WithTls::if_offered;
+    case TlsMode::verify_if_offered:
     case TlsMode::required:
     case TlsMode::verify_ca:
     case TlsMode::verify_identity:
@@ -75,9 +76,8 @@ Deadline later(Deadline deadline, Deadline::duration time) noexcept {
   return deadline > Deadline::max() - time ? Deadline::max() : deadline + time;
 }
 
-bool may_demand_tls(unsigned number) noexcept {
-  return number == server_errno::access_denied || number == server_errno::secure_transport_required;
-}
+// The client library holds the whole answer to a query in memory.
+constexpr std::uint64_t largest_answer_mebibytes = 64;
 
 }  // namespace
 
@@ -101,18 +101,25 @@ void Session::Connection::shut() noexcept {
 }
 
 asio::awaitable<Result<void>> Session::Connection::connect(Deadline deadline) {
-  auto connected = co_await connect_anyhow(first_tls(options_.tls.mode), deadline);
-  if (!connected && options_.tls.mode == TlsMode::when_demanded && may_demand_tls(connect_errno_)) {
-    const auto again = co_await connect_anyhow(WithTls::yes, deadline);
-    // When TLS is not the answer, the first refusal tells more; a certificate that is turned down may be the cause.
-    if (again) {
-      connected = again;
-    } else if (again.error().number == server_errno::client_tls) {
-      auto refusal = connected.error();
-      refusal.context += "; and with TLS: " + again.error().context;
-      connected = refusal;
+  const auto wanted = options_.tls.mode;
+  options_.tls.mode = wanted == TlsMode::verify_if_offered ? TlsMode::verify_identity : wanted;
+  auto connected = co_await connect_anyhow(first_tls(wanted), deadline);
+  // An old server may offer only versions of TLS that the library refuses. Whoever could make an unverified handshake
+  // fail could also remove the offer.
+  const bool may_go_without =
+      !connected && connected.error().code == Errc::tls_failed && client_ &&
+      (wanted == TlsMode::preferred || (wanted == TlsMode::verify_if_offered && client_->lacks_tls()));
+  if (may_go_without) {
+    options_.tls.mode = TlsMode::off;
+    auto again = co_await connect_anyhow(WithTls::no, deadline);
+    if (!again && wanted == TlsMode::preferred) {
+      auto refusal = again.error();
+      refusal.context += "; and with TLS: " + connected.error().context;
+      again = refusal;
     }
+    connected = again;
   }
+  options_.tls.mode = wanted;
   if (connected) {
     watch_socket();
   } else {
@@ -336,7 +343,9 @@ asio::awaitable<Ended> Session::Connection::drive(WaitFor wait, Deadline deadlin
     if (cancellation.cancelled() != asio::cancellation_type::none) {
       co_return Ended::canceled;
     }
-    ++waits_;
+    if (++waits_ > 1 && exceeds_size_limit()) {
+      co_return Ended::too_large;
+    }
     arm_timer(deadline);
     attach_socket();
     boost::system::error_code error;
@@ -361,6 +370,13 @@ asio::awaitable<Ended> Session::Connection::drive(WaitFor wait, Deadline deadlin
     wait = *resumed;
   }
   co_return Ended::by_itself;
+}
+
+// Counts from the second wait of an operation, so that a short answer costs no system call.
+bool Session::Connection::exceeds_size_limit() noexcept {
+  const auto received = received_bytes(client_->socket());
+  answer_begins_at_ = waits_ == 2 ? received : answer_begins_at_;
+  return received > answer_begins_at_ + (largest_answer_mebibytes << 20U);
 }
 
 // The kernel's sample from the TCP handshake (tcp(7)), which a busy server or event loop does not distort.
@@ -458,6 +474,10 @@ void Session::Connection::attach_socket() {
 }
 
 Error Session::Connection::lost(Ended how) const {
+  if (how == Ended::too_large) {
+    return make_error(Errc::parse_error, options_.server.to_string() + ": the answer to a query is larger than " +
+                                             std::to_string(largest_answer_mebibytes) + " MiB");
+  }
   const auto code = how == Ended::canceled ? Errc::canceled : Errc::timeout;
   return make_error(code, options_.server.to_string() + (how == Ended::canceled ? ": canceled" : ""));
 }

@@ -18,7 +18,7 @@
 namespace topology::mysql {
 
 // How an operation of the client library ended: itself (well or not), or by us.
-enum class Ended { by_itself, timed_out, canceled };
+enum class Ended { by_itself, timed_out, canceled, too_large };
 
 // Shared by the session and by the handlers it has in the event loop.
 class Session::Connection : public std::enable_shared_from_this<Session::Connection> {
@@ -61,6 +61,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] boost::asio::awaitable<Ended> drive(WaitFor wait, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> finish_query(WaitFor wait, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Ended> pause(AnswerPace::Duration time, Deadline deadline);
+  [[nodiscard]] bool exceeds_size_limit() noexcept;
   void measure_round_trip() noexcept;
   [[nodiscard]] Deadline with_network_time(Deadline deadline) const noexcept;
   void arm_timer(Deadline deadline);
@@ -89,6 +90,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   std::chrono::microseconds round_trip_{0};
   unsigned connect_errno_ = 0;
   std::uint64_t operation_number_ = 0;  // tells an outdated timer's handler from the current one's
+  std::uint64_t answer_begins_at_ = 0;  // see received_bytes()
   std::size_t waits_ = 0;               // for the socket, in the operation under way
   AnswerPace pace_;
   // While the library's handshake may wait for the server, its calls run on another thread.

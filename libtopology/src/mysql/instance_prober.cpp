@@ -186,9 +186,6 @@ class InstanceProber::State {
 
   asio::awaitable<Result<void>> connect(Deadline deadline) {
     auto options = settings_->connect_options(key_);
-    if (demands_tls_) {
-      options.tls.mode = TlsMode::required;
-    }
     const Deadline connect_deadline = std::min(deadline, Clock::now() + settings_->connect_timeout);
     auto session = co_await Session::connect(executor_, std::move(options), connect_deadline);
     if (!session) {
@@ -196,7 +193,6 @@ class InstanceProber::State {
     }
     session_ = std::move(*session);
     connected_at_ = Clock::now();
-    demands_tls_ = settings_->tls.mode == TlsMode::when_demanded && !session_->tls_cipher().empty();
     schedule_ = {};
     session_->set_lost_handler([this] {
       if (lost_handler_) {
@@ -443,7 +439,6 @@ class InstanceProber::State {
   std::unique_ptr<Session> session_;
   std::shared_ptr<const Instance> known_;  // who must answer at an old address
   Instant connected_at_{};
-  bool demands_tls_ = false;  // TlsMode::when_demanded, and this server did
   ServerVersion version_;
   const Dialect* dialect_ = nullptr;
   std::vector<Statement> statements_;

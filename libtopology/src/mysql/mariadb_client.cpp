@@ -18,6 +18,7 @@
 #include "mysql/client_rows.hpp"
 #include "mysql/read_cache.hpp"
 #include "mysql/server_text.hpp"
+#include "mysql/unverified_tls.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -90,6 +91,12 @@ std::string authority_bundle() {
   return std::filesystem::exists(X509_get_default_cert_file(), ignored) ? X509_get_default_cert_file() : "";
 }
 
+bool uses_openssl() noexcept {
+  const char* name = "";
+  mariadb_get_infov(nullptr, MARIADB_TLS_LIBRARY, &name);
+  return std::string_view(name).starts_with("OpenSSL");
+}
+
 class MariadbConnection final : public ClientConnection {
  public:
   MariadbConnection() {
@@ -115,6 +122,7 @@ class MariadbConnection final : public ClientConnection {
     attempt_ = attempt;
     forget_tls_errors(attempt_.tls);
     apply_options();
+    const UnverifiedTls scope(skips_verification_);
     errno = 0;
     return finish_connect(
         begin(Operation::connect,
@@ -218,6 +226,10 @@ class MariadbConnection final : public ClientConnection {
     return handle_.server_version == nullptr ? "" : handle_.server_version;
   }
 
+  bool lacks_tls() const noexcept override {
+    return handle_.server_capabilities != 0 && (handle_.server_capabilities & CLIENT_SSL) == 0;
+  }
+
   std::string_view tls_cipher() const noexcept override {
     const char* cipher = mysql_get_ssl_cipher(handle());
     return cipher == nullptr ? "" : cipher;
@@ -255,9 +267,11 @@ class MariadbConnection final : public ClientConnection {
     switch (operation_) {
       case Operation::none:
         return {};
-      case Operation::connect:
+      case Operation::connect: {
+        const UnverifiedTls scope(skips_verification_);
         errno = 0;
         return finish_connect(begin(operation_, mysql_real_connect_cont(&connected_, &handle_, status)));
+      }
       case Operation::query:
         return begin(operation_, mysql_real_query_cont(&status_, &handle_, status));
       case Operation::store_result:
@@ -319,8 +333,12 @@ class MariadbConnection final : public ClientConnection {
     if (attempt_.tls != WithTls::no) {
       auto& tls = options_.tls;
       const bool verified = tls.mode == TlsMode::verify_ca || tls.mode == TlsMode::verify_identity;
-      if (verified && tls.ca_file.empty() && tls.ca_path.empty()) {
+      const bool has_authority = !tls.ca_file.empty() || !tls.ca_path.empty();
+      skips_verification_ = !verified && !has_authority && uses_openssl();
+      if (!has_authority && (verified || skips_verification_)) {
         tls.ca_path = X509_get_default_cert_dir();  // without any the library would not verify the chain
+      }
+      if (!has_authority && verified) {
         static const std::string bundle = authority_bundle();
         tls.ca_file = bundle;
       }
@@ -335,6 +353,7 @@ class MariadbConnection final : public ClientConnection {
   MYSQL_RES* result_ = nullptr;
   int status_ = 0;
   bool is_port_closed_ = false;
+  bool skips_verification_ = false;
   bool rests_long_ = false;
   std::size_t stack_bytes_ = 0;
   std::chrono::steady_clock::time_point last_query_ = std::chrono::steady_clock::now();

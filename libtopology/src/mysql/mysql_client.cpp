@@ -193,6 +193,10 @@ class MysqlConnection final : public ClientConnection {
     return version.starts_with(mariadb_prefix) ? version.substr(mariadb_prefix.size()) : version;
   }
 
+  bool lacks_tls() const noexcept override {
+    return handle_.server_capabilities != 0 && (handle_.server_capabilities & CLIENT_SSL) == 0;
+  }
+
   std::string_view tls_cipher() const noexcept override {
     const char* cipher = mysql_get_ssl_cipher(handle());
     return cipher == nullptr ? "" : cipher;

@@ -11,10 +11,10 @@
 #include "operations/events.hpp"
 #include "operations/moves.hpp"
 #include "operations/outside_channel.hpp"
-#include "operations/rejoin/comparison.hpp"
 #include "operations/takeover.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 

@@ -462,9 +462,11 @@ class Assessment {
     const auto asked = facts_.settings.find(node.key());
     if (const auto* const refused = facts_.refused_login(node.key())) {
       // A recovery gives up no living replica unread, but it can read one through the detector's connection.
-      // If it is silent, it cannot be the source of a commit that it alone has acknowledged.
-      const bool is_needed = verdict_on(node) != nullptr && (!refused->has_held_session || !choice_.successor ||
-                                                             (refused->is_silent && is_needed_for_proof(node)));
+      // If it is silent, it cannot be the source of the commits that the successor lacks.
+      const bool is_needed =
+          verdict_on(node) != nullptr && (!refused->has_held_session || !choice_.successor ||
+                                          (refused->is_silent && is_needed_for_proof(node) &&
+                                           !recovery::is_acknowledging(*facts_.view.find(*choice_.successor))));
       add(is_needed ? Severity::prevents : Severity::weakens, Kind::login_refused, node.key(),
           (refused->is_silent ? "it answers on open connections, but a recovery could not log in: "
                               : "a recovery could not log in: ") +

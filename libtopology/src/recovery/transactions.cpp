@@ -95,4 +95,12 @@ TransactionSet originating_on(const ServerState& server, const TransactionSet& s
   return TransactionSet(std::move(own));
 }
 
+ServerState with_transactions(ServerState server, const TransactionSet& more) {
+  server.executed = server.executed.united(more);
+  for (const auto& gtid : gtids_of(mariadb_position(more))) {
+    server.binlog_state.add(gtid);
+  }
+  return server;
+}
+
 }  // namespace topology::recovery

@@ -40,4 +40,7 @@ using topology::gtids_of;
 // The GTIDs of the set that have the server's UUID or server id.
 [[nodiscard]] TransactionSet originating_on(const ServerState& server, const TransactionSet& set);
 
+// The server, as if it had these transactions too.
+[[nodiscard]] ServerState with_transactions(ServerState server, const TransactionSet& more);
+
 }  // namespace topology::recovery

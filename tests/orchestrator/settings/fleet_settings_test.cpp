@@ -65,7 +65,7 @@ TEST_CASE("the probe gets account, TLS, queries and patterns") {
     "DataCenterPattern": "^([a-z]+)[.]", "DiscoveryIgnoreReplicationUsernameFilters": ["^cdc"]})"));
   CHECK(settings->credentials.user == "u");
   CHECK(settings->credentials.password == "p");
-  CHECK(settings->tls.mode == topology::mysql::TlsMode::when_demanded);
+  CHECK(settings->tls.mode == topology::mysql::TlsMode::preferred);
   CHECK(settings->queries.region == "select 1");
   CHECK(settings->maxscale_check == topology::mysql::MaxScaleCheck::skip);
   CHECK(probe_settings(configured(R"({"SkipMaxScaleCheck": false})"))->maxscale_check ==

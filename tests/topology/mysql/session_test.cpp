@@ -120,10 +120,17 @@ TEST_CASE("waiting for a result takes no processor time") {
   CHECK(std::clock() - before < CLOCKS_PER_SEC / 5);
 }
 
+TEST_CASE("a server without TLS is used without it, also if an authority is named") {
+  EventLoop loop;
+  auto options = options_for(server(), {"root", "very wrong"});
+  options.tls.mode = TlsMode::verify_if_offered;
+  CHECK(connect_error(loop, options).code == Errc::access_denied);
+}
+
 TEST_CASE("a wrong password is reported with account and server, never with the password") {
   EventLoop loop;
   auto options = options_for(server(), {"root", "very wrong"});
-  for (const auto mode : {TlsMode::off, TlsMode::when_demanded}) {
+  for (const auto mode : {TlsMode::off, TlsMode::preferred}) {
     options.tls.mode = mode;
     const auto error = connect_error(loop, options);
     CHECK(error.code == Errc::access_denied);

@@ -72,7 +72,7 @@ std::error_code error(EventLoop& loop, const ConnectOptions& options) {
 TEST_CASE("without verification TLS is used when asked for") {
   EventLoop loop;
   CHECK(cipher(loop, tls_options(TlsMode::off)).empty());
-  CHECK(cipher(loop, tls_options(TlsMode::when_demanded)).empty());
+  CHECK_FALSE(cipher(loop, tls_options(TlsOptions().mode)).empty());
   CHECK_FALSE(cipher(loop, tls_options(TlsMode::preferred)).empty());
   CHECK_FALSE(cipher(loop, tls_options(TlsMode::required)).empty());
 }
@@ -91,16 +91,16 @@ TEST_CASE("the certificate's authority is verified") {
 
 TEST_CASE("the certificate's name is verified against the name connected to") {
   EventLoop loop;
-  auto options = tls_options(TlsMode::verify_identity);
+  auto options = tls_options(GENERATE(TlsMode::verify_identity, TlsMode::verify_if_offered));
   options.tls.ca_file = tls_server().authority.certificate();
   CHECK(error(loop, options) == Errc::tls_failed);  // it is not for 127.0.0.1
   options.server.hostname = "localhost";
   CHECK_FALSE(cipher(loop, options).empty());
 }
 
-TEST_CASE("an account that demands TLS gets it on the second attempt") {
+TEST_CASE("an account that demands TLS gets it by default") {
   EventLoop loop;
-  auto options = tls_options(TlsMode::when_demanded);
+  auto options = tls_options(TlsMode::preferred);
   options.credentials = {"tls", "p"};
   CHECK_FALSE(cipher(loop, options).empty());
   options.tls.mode = TlsMode::off;

@@ -115,7 +115,8 @@ asio::awaitable<Reply> revoke_api_token(const ApiServices& services, RequestCont
 // Until it is acquired the public token is as good as a password, so it is told to nobody but the caller.
 Wanted generate_access_token(const Call& call, const RequestContext& context) {
   if (context.is_anonymous) {  // its cookie would outlast AuthenticationMethod none
-    return Reply::failure(ControlErrc::access_denied, "An access token needs an identity; run this as root on a node's host");
+    return Reply::failure(ControlErrc::access_denied,
+                          "An access token needs an identity; run this as root on a node's host");
   }
   const auto& asked = query_value(context, "owner");
   const auto owner = asked.empty() ? context.user : asked;

@@ -81,7 +81,8 @@ Response headers(const Call&, const RequestContext& context) {
   std::map<std::string, std::vector<std::string>> fields;
   for (const auto& [name, value] : context.request.headers.all()) {
     const auto printed = canonical(name);
-    const bool secret = printed == "Authorization" || printed == "Proxy-Authorization" || printed == "Cookie" || printed == http::node_key_field;
+    const bool secret = printed == "Authorization" || printed == "Proxy-Authorization" || printed == "Cookie" ||
+                        printed == http::node_key_field;
     fields[printed].push_back(secret ? "(not shown)" : value);
   }
   JsonWriter out;

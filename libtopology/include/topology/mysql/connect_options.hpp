@@ -38,17 +38,17 @@ struct Credentials {
 };
 
 enum class TlsMode {
-  off,              // never
-  when_demanded,    // without TLS; with it when the server or the account turns the plain connection down
-  preferred,        // with TLS when the server offers it; the certificate is not verified
-  required,         // TLS or no connection; the certificate is not verified
-  verify_ca,        // required, and the certificate must be signed by the given (else the system's) authorities
-  verify_identity,  // verify_ca, and the certificate must be for the name or address connected to
+  off,                // never
+  preferred,          // with TLS when the server offers it and the handshake succeeds; the certificate is not verified
+  verify_if_offered,  // as verify_identity, but without TLS if the server offers none
+  required,           // TLS or no connection; the certificate is not verified
+  verify_ca,          // required, and the certificate must be signed by the given (else the system's) authorities
+  verify_identity,    // verify_ca, and the certificate must be for the name or address connected to
 };
 
 // Files are in PEM form. Certificate and key are the client's, for servers that demand one.
 struct TlsOptions {
-  TlsMode mode = TlsMode::when_demanded;
+  TlsMode mode = TlsMode::preferred;
   std::string ca_file;
   std::string ca_path;
   std::string certificate_file;
@@ -122,7 +122,7 @@ struct CredentialsView {
 };
 
 struct TlsOptionsView {
-  TlsMode mode = TlsMode::when_demanded;
+  TlsMode mode = TlsMode::preferred;
   std::string_view ca_file{};
   std::string_view ca_path{};
   std::string_view certificate_file{};

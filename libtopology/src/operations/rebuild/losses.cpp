@@ -8,6 +8,7 @@
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
 #include "recovery/destroyed.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 namespace {

@@ -68,14 +68,6 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
   return std::nullopt;
 }
 
-ServerState with_transactions(ServerState server, const TransactionSet& more) {
-  server.executed = server.executed.united(more);
-  for (const auto& gtid : gtids_of(mariadb_position(more))) {
-    server.binlog_state.add(gtid);
-  }
-  return server;
-}
-
 std::string list_extra(const ServerState& server, const ServerState& new_master, const ExtraTransactions& extra) {
   return server.key.to_string() + " has " + count_of(extra.count, "transaction") + " that " +
          new_master.key.to_string() + " lacks: " + listed(extra) + ". Save what is needed of them, then use rebuild";

@@ -23,7 +23,4 @@ namespace topology::recovery {
 // How to give a server an account to replicate from the source, with blanks for the account.
 [[nodiscard]] std::string statement_with_account(const ServerVersion& version, const InstanceKey& source);
 
-// The server, as if it had these transactions too.
-[[nodiscard]] ServerState with_transactions(ServerState server, const TransactionSet& more);
-
 }  // namespace topology::recovery

@@ -27,7 +27,8 @@ ReplicationTls tls_like(const mysql::TlsOptions& own, bool is_wanted) {
     tls.ca_path = own.ca_path;
     tls.certificate = own.certificate_file;
     tls.key = own.key_file;
-    tls.verify_server_certificate = own.mode == mysql::TlsMode::verify_identity;
+    tls.verify_server_certificate =
+        own.mode == mysql::TlsMode::verify_identity || own.mode == mysql::TlsMode::verify_if_offered;
   }
   return tls;
 }

@@ -238,7 +238,6 @@ bool SiteServer::is(const Instance& server) const {
 
 Reading<SiteServer> read_site_server(const Operation& operation, InstanceKey name, std::vector<std::string> log_files) {
   auto login = operation.options.connect_options(name);
-  login.tls.mode = login.tls.mode == mysql::TlsMode::when_demanded ? mysql::TlsMode::preferred : login.tls.mode;
   Result<SiteServer> server = make_error(Errc::access_denied, "no ReplicationUser is configured for it");
   if (const auto account = account_for(name, operation.options)) {
     auto as_replica = login;

@@ -7,6 +7,7 @@
 #include "policy/drain_plan.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 #include "supervisor/fence/evidence.hpp"
 #include "supervisor/operations/drains.hpp"
 #include "supervisor/state/job_list.hpp"
