@@ -38,7 +38,7 @@ struct Shop : Fleet {
   }
 
   std::optional<InstanceKey> successor;
-  std::variant<Unread, OwnPast> past = OwnPast();
+  std::variant<UnreachableServer, OwnPast> past = OwnPast();
   LastWriter last = NoOtherMaster();
 };
 

@@ -131,9 +131,9 @@ Finding describe(const Topology& topology, Suspect suspect, const AnalysisEviden
 
 std::vector<Suspect> find_suspects(const Topology& topology, const AnalysisEvidence& evidence,
                                    const AnalysisPolicy& policy) {
-  std::unordered_set<InstanceKey> masters_with_rivals;
+  std::unordered_set<InstanceKey> masters_with_second_writers;
   for (const auto& rival : rival_masters(topology)) {
-    masters_with_rivals.insert(rival.master);
+    masters_with_second_writers.insert(rival.master);
   }
   std::vector<Suspect> suspects;
   for (NodeIndex index = 0; index < topology.nodes().size(); ++index) {
@@ -142,7 +142,7 @@ std::vector<Suspect> find_suspects(const Topology& topology, const AnalysisEvide
       continue;
     }
     auto facts = collect_facts(topology, index, evidence, policy);
-    facts.has_rival_master = masters_with_rivals.contains(node.key());
+    facts.has_rival_master = masters_with_second_writers.contains(node.key());
     const auto& code = is_replaced_co_master(node, facts) ? info(AnalysisCode::dead_co_master) : first_match(facts);
     auto warnings = all_matches(facts);
     const bool is_well = code.code == AnalysisCode::no_problem && warnings.empty();

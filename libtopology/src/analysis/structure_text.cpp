@@ -61,7 +61,7 @@ std::string explain_semi_sync(const AnalysisFacts& facts) {
          std::to_string(facts.semi_sync_master_wait_for_replica_count);
 }
 
-std::string explain_rivals(const Topology& topology, const Node& node) {
+std::string explain_second_writers(const Topology& topology, const Node& node) {
   std::string text;
   for (const auto& rival : rival_masters(topology)) {
     if (rival.master == node.key()) {
@@ -99,7 +99,7 @@ std::string explain(const Topology& topology, const Node& node, StructureWarning
     case StructureWarning::not_enough_valid_semi_sync_replicas:
       return explain_semi_sync(finding.facts);
     case StructureWarning::rival_master:
-      return explain_rivals(topology, node);
+      return explain_second_writers(topology, node);
     case StructureWarning::semi_sync_lowered:
       return evidence.lowered_semi_sync.at(node.key());
   }

@@ -12,8 +12,8 @@ namespace {
 
 using Finding = WriteFacts::Finding;
 
-void add_upstream_rivals(const Readings& readings, std::vector<Rival>& rivals) {
-  using enum Rival::Kind;
+void add_upstream_writers(const Readings& readings, std::vector<SecondWriter>& second_writers) {
+  using enum SecondWriter::Kind;
   auto chain = readings.sources;
   chain.insert(chain.begin(), readings.server);
   for (const auto& key : chain) {
@@ -21,27 +21,27 @@ void add_upstream_rivals(const Readings& readings, std::vector<Rival>& rivals) {
     const bool is_upstream = key != readings.server;
     if (each.replaced_by && each.replaced_by != readings.server) {
       const auto newer = readings.of(*each.replaced_by);
-      const auto if_writable = newer.is_current ? successor : unread_successor;
-      rivals.push_back(
+      const auto if_writable = newer.is_current ? successor : unreachable_successor;
+      second_writers.push_back(
           {*each.replaced_by, newer.state && newer.state->read_only ? read_only_successor : if_writable, is_upstream});
     }
     if (is_upstream && each.state && !each.state->read_only && readings.topology.find(key)) {
-      rivals.push_back({key, source, true});
+      second_writers.push_back({key, source, true});
     }
   }
 }
 
-void add_former_replicas(const Readings& readings, std::vector<Rival>& rivals) {
-  using enum Rival::Kind;
+void add_former_replicas(const Readings& readings, std::vector<SecondWriter>& second_writers) {
+  using enum SecondWriter::Kind;
   for (const auto& key : readings.replicas) {
     if (const auto each = readings.of(key); each.is_current && recovery::acts_as_master(*each.state)) {
-      rivals.push_back({key, each.state->channels.empty() ? reset_replica : stopped_replica});
+      second_writers.push_back({key, each.state->channels.empty() ? reset_replica : stopped_replica});
     }
   }
   const auto promoted = recovery::promoted_elsewhere(readings.topology, readings.server);
   const auto own = readings.of(readings.server).state;
   for (const auto& key : promoted.empty() && own ? recovery::namesakes_of(readings.topology, *own) : promoted) {
-    rivals.push_back({key, promoted.empty() ? namesake : promoted_replica});
+    second_writers.push_back({key, promoted.empty() ? namesake : promoted_replica});
   }
 }
 
@@ -93,23 +93,24 @@ Finding compare_survivors(const IdleMaster& idle) {
 
 }  // namespace
 
-WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, OwnPast>& past, const LastWriter& last) {
+WriteFacts assess_writes(const Readings& readings, const std::variant<UnreachableServer, OwnPast>& past,
+                         const LastWriter& last) {
   WriteFacts facts;
   facts.server_ = readings.server;
-  add_upstream_rivals(readings, facts.rivals_);
-  add_former_replicas(readings, facts.rivals_);
+  add_upstream_writers(readings, facts.second_writers_);
+  add_former_replicas(readings, facts.second_writers_);
   const auto& topology = readings.topology;
   if (const auto index = topology.find(readings.server)) {
     const auto& own = topology.cluster_of(topology.node(*index));
     facts.contested_alias_ = own.claimed_alias;
     if (const auto writer = topology.writable_master(own); writer && writer != index) {
-      facts.rivals_.push_back({topology.node(*writer).key(), Rival::Kind::co_master});
+      facts.second_writers_.push_back({topology.node(*writer).key(), SecondWriter::Kind::co_master});
     }
   }
   if (const auto* const idle = std::get_if<IdleMaster>(&last)) {
     for (const auto& replica : idle->survivors.replicas) {
       if (replica.trouble.empty() && recovery::acts_as_master(replica.state)) {
-        facts.rivals_.push_back({replica.state.key, Rival::Kind::sibling});
+        facts.second_writers_.push_back({replica.state.key, SecondWriter::Kind::sibling});
       }
     }
   }
@@ -119,7 +120,7 @@ WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, Ow
         find_unseen_successor(readings, read->holders).value_or(UnseenSuccessor{{}, read->doubt}).problem;
   }
   facts.abandoned_commits_ =
-      std::visit(Overloaded{[](Unread) { return Finding(); }, [](NoOtherMaster) { return Finding(""); },
+      std::visit(Overloaded{[](UnreachableServer) { return Finding(); }, [](NoOtherMaster) { return Finding(""); },
                             [&](const NewerMaster& master) { return compare_heirs(readings, master); },
                             [](const IdleMaster& master) { return compare_survivors(master); },
                             [](const LeftMaster& master) { return Finding(master.problem); }},

@@ -9,7 +9,7 @@
 namespace topology::cluster {
 
 // The caller has not gathered this. The fact is then unknown, and a rule that needs it refuses.
-struct Unread {};
+struct UnreachableServer {};
 
 struct OwnPast {
   recovery::SeenHistory seen;
@@ -35,13 +35,13 @@ struct IdleMaster {
 struct LeftMaster {
   std::string problem;
 };
-using LastWriter = std::variant<Unread, NoOtherMaster, NewerMaster, IdleMaster, LeftMaster>;
+using LastWriter = std::variant<UnreachableServer, NoOtherMaster, NewerMaster, IdleMaster, LeftMaster>;
 
 // Another server that takes writes or, as a successor, may have taken some.
-struct Rival {
+struct SecondWriter {
   enum class Kind {
     successor,
-    unread_successor,  // and not last seen read-only
+    unreachable_successor,  // and not last seen read-only
     read_only_successor,
     source,
     co_master,
@@ -58,7 +58,7 @@ struct Rival {
 
 class WriteFacts;
 // Pure.
-[[nodiscard]] WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, OwnPast>& past,
+[[nodiscard]] WriteFacts assess_writes(const Readings& readings, const std::variant<UnreachableServer, OwnPast>& past,
                                        const LastWriter& last);
 
 // A finding is "" if all is well, and nothing if it is unknown.
@@ -67,7 +67,7 @@ class WriteFacts {
   using Finding = std::optional<std::string>;
 
   [[nodiscard]] const InstanceKey& server() const noexcept { return server_; }
-  [[nodiscard]] const std::vector<Rival>& rivals() const noexcept { return rivals_; }
+  [[nodiscard]] const std::vector<SecondWriter>& second_writers() const noexcept { return second_writers_; }
   // The alias that its cluster claims and another one has.
   [[nodiscard]] const Finding& contested_alias() const noexcept { return contested_alias_; }
   [[nodiscard]] const Finding& lost_history() const noexcept { return lost_history_; }
@@ -77,11 +77,11 @@ class WriteFacts {
 
  private:
   WriteFacts() = default;
-  friend WriteFacts assess_writes(const Readings& readings, const std::variant<Unread, OwnPast>& past,
+  friend WriteFacts assess_writes(const Readings& readings, const std::variant<UnreachableServer, OwnPast>& past,
                                   const LastWriter& last);
 
   InstanceKey server_;
-  std::vector<Rival> rivals_;
+  std::vector<SecondWriter> second_writers_;
   Finding contested_alias_;
   Finding lost_history_;
   std::string unseen_successor_;

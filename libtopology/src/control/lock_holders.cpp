@@ -7,7 +7,7 @@
 namespace topology::mysql {
 namespace {
 
-struct HolderQuery {
+struct SemiSyncReplicaQuery {
   std::string text;
   bool is_certain = false;
 };
@@ -23,7 +23,7 @@ std::string unblocked_sessions(std::string_view condition, std::string_view orde
 }
 
 // The most reliable one first.
-std::vector<HolderQuery> holder_queries(const ServerVersion& version, WaitingWriters::Lock lock) {
+std::vector<SemiSyncReplicaQuery> semi_sync_replica_queries(const ServerVersion& version, WaitingWriters::Lock lock) {
   if (lock == WaitingWriters::Lock::row) {
     const auto* const blocks =
         version.is_mariadb() || version.number.major < 8
@@ -44,7 +44,7 @@ std::vector<HolderQuery> holder_queries(const ServerVersion& version, WaitingWri
       "COMMAND IN ('Sleep', 'Query', 'Execute') AND USER <> 'system user' "
       "AND IFNULL(TIMESTAMPDIFF(SECOND, trx_started, CONVERT_TZ(NOW(), @@time_zone, 'SYSTEM')), TIME) + 1 >= "
       "(SELECT MAX(TIME) FROM information_schema.processlist WHERE STATE LIKE 'Waiting for %lock')";
-  std::vector<HolderQuery> queries{{unblocked_sessions(holds_awaited_object, "TIME DESC"), true}};
+  std::vector<SemiSyncReplicaQuery> queries{{unblocked_sessions(holds_awaited_object, "TIME DESC"), true}};
   if (lock == WaitingWriters::Lock::table) {
     queries.push_back({unblocked_sessions(format("trx_id IS NOT NULL AND {}", precedes_wait), "trx_started")});
   }
@@ -61,7 +61,7 @@ std::string describe_session(const Row& row) {
 
 boost::asio::awaitable<LockHolders> read_lock_holders(ServerControl& server, WaitingWriters::Lock lock,
                                                       Deadline deadline) {
-  const auto queries = holder_queries(server.version(), lock);
+  const auto queries = semi_sync_replica_queries(server.version(), lock);
   LockHolders holders;
   for (const auto& query : queries) {
     const auto rows = co_await server.select(query.text, "the holders of locks", deadline);

@@ -109,19 +109,19 @@ void TopologyInputs::remember(const Topology& topology) {
 }
 
 std::vector<RivalMaster> rival_masters(const Topology& topology) {
-  std::vector<RivalMaster> rivals;
+  std::vector<RivalMaster> second_writers;
   for (const auto& cluster : topology.clusters()) {
     const auto masters = topology.masters(cluster);
     const auto& root = topology.node(cluster.root);
     if (masters.size() == 2 && serves(root) && serves(topology.node(masters[1]))) {
-      rivals.push_back({cluster.alias, root.key(), topology.node(masters[1]).key(), cluster.reason});
+      second_writers.push_back({cluster.alias, root.key(), topology.node(masters[1]).key(), cluster.reason});
     }
     const auto* holder = cluster.claimed_alias.empty() ? nullptr : holder_of(topology, cluster.claimed_alias);
     if (holder != nullptr && serves(root)) {
-      rivals.push_back({holder->alias, topology.node(holder->root).key(), root.key(), holder->reason});
+      second_writers.push_back({holder->alias, topology.node(holder->root).key(), root.key(), holder->reason});
     }
   }
-  return rivals;
+  return second_writers;
 }
 
 Topology Topology::build(const TopologyInputs& inputs) {

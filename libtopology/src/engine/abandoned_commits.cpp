@@ -116,7 +116,7 @@ Done check_abandoned_commits(Operation& operation, Server& server) {
   } else if (successor != &server && last && is_another(last->master.key) && server.instance != nullptr) {
     writer = co_await read_cluster(operation, server, std::move(*last));
   }
-  const auto facts = assess_writes(readings, cluster::Unread(), writer);
+  const auto facts = assess_writes(readings, cluster::UnreachableServer(), writer);
   co_return enforce(may_take_writes(facts, safety::Occasion::continuation), request.overrides());
 }
 

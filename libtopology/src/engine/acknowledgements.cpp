@@ -15,7 +15,7 @@ bool waits_for_replicas(const ServerState& source) {
   return !source.read_only && source.semi_sync.master_status;
 }
 
-bool lacks_one_acker(const ServerState& source) {
+bool lacks_one_semi_sync_replica(const ServerState& source) {
   const auto& role = source.semi_sync;
   return waits_for_replicas(source) && role.master_clients + 1 == std::max(1U, role.master_wait_for_replica_count);
 }
@@ -96,7 +96,7 @@ boost::asio::awaitable<Result<std::string>> read_progress(Server& master) {
 
 }  // namespace
 
-Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers, Server& acker) {
+Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers, Server& semi_sync_replica) {
   const auto& role = master.state.semi_sync;
   if (!waits_for_replicas(master.state) || ackers < std::max(1U, role.master_wait_for_replica_count) ||
       master.connect_options().model) {
@@ -110,7 +110,7 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
   if (!before) {
     co_return Result<void>();
   }
-  while (Clock::now() < begun + 200ms + time_between(master, acker, Exchange::answer)) {
+  while (Clock::now() < begun + 200ms + time_between(master, semi_sync_replica, Exchange::answer)) {
     const auto waiting = co_await master.ask(&mysql::ServerControl::select, question, question);
     if (!waiting || waiting->empty()) {
       co_return Result<void>();
@@ -122,10 +122,10 @@ Done release_stalled_commits(Operation& operation, Server& master, std::size_t a
       co_return Result<void>();
     }
   }
-  const auto* const channel = channel_from(operation, acker, master);
+  const auto* const channel = channel_from(operation, semi_sync_replica, master);
   const bool reconnects = role.wait_point == "AFTER_SYNC" && channel != nullptr &&
                           channel->mariadb_using_gtid == "Slave_Pos" && channel->is_replicating();
-  auto release = reconnects ? acknowledge_by_position(operation, acker, *channel, *before)
+  auto release = reconnects ? acknowledge_by_position(operation, semi_sync_replica, *channel, *before)
                             : operation.attempt(master, mysql::RequestAcknowledgement(), Clock::now() + 3s);
   const auto done = co_await std::move(release);
   if (!done) {
@@ -143,7 +143,7 @@ boost::asio::awaitable<void> release_source(Operation& operation, Server& replic
   const auto read = co_await source.read();
   // A restarted MariaDB receiver shows itself as connected before its source counts it (tried on 10.11).
   if (read) {
-    const std::function<bool(const ServerState&)> is_counted = std::not_fn(lacks_one_acker);
+    const std::function<bool(const ServerState&)> is_counted = std::not_fn(lacks_one_semi_sync_replica);
     const auto deadline = Clock::now() + 1s + time_between(replica, source, Exchange::answer);
     [[maybe_unused]] const auto counted = co_await await_state(operation, source, is_counted, deadline);
   }

@@ -10,7 +10,8 @@ namespace topology::operations {
 
 // If commits are stalled although there are enough semi-sync replicas, logs a statement or reconnects `acker`, which is
 // one of them.
-[[nodiscard]] Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers, Server& acker);
+[[nodiscard]] Done release_stalled_commits(Operation& operation, Server& master, std::size_t ackers,
+                                           Server& semi_sync_replica);
 // The same for the source of a replica whose receiver has been started. A failure is a warning.
 [[nodiscard]] boost::asio::awaitable<void> release_source(Operation& operation, Server& replica, Server& source);
 // The same for each channel that the changes have started.

@@ -220,7 +220,7 @@ safety::Objections objections_to_writer(Operation& operation, const Server& serv
   std::erase_if(readings.replicas, [&](const auto& key) { return !operation.server(key).journaled.pending.empty(); });
   const bool is_extra = &server == &master && operation.row->kind != Kind::takeover;
   const auto otherwise = master.was_writable() ? takeover : idle_takeover;
-  return may_take_writes(assess_writes(readings, cluster::Unread(), cluster::Unread()),
+  return may_take_writes(assess_writes(readings, cluster::UnreachableServer(), cluster::UnreachableServer()),
                          is_extra ? extra_writer : otherwise, server.key());
 }
 

@@ -20,8 +20,10 @@ class JournaledTerms final : public WriteTerms {
   void begin_interruption(const ReplicaProcess& /*replica*/) override {}  // the journal has the undo
   void end_interruption(const InstanceKey& /*replica*/) override {}
   [[nodiscard]] bool is_interrupted(const InstanceKey& /*replica*/) const override { return false; }
-  [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& /*server*/) const override { return {}; }
-  [[nodiscard]] bool is_deposed(const InstanceKey& /*server*/) const override { return false; }
+  [[nodiscard]] std::vector<InstanceKey> possible_semi_sync_replicas(const InstanceKey& /*server*/) const override {
+    return {};
+  }
+  [[nodiscard]] bool is_old_master(const InstanceKey& /*server*/) const override { return false; }
   [[nodiscard]] bool is_guarded(const InstanceKey& /*server*/) const override { return false; }
   [[nodiscard]] bool may_enlist(const InstanceKey& /*replica*/) const override { return false; }
   [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& /*server*/) const override {

@@ -19,7 +19,7 @@ bool has_started_receiver(const ServerState& replica) {
   return std::ranges::any_of(replica.channels, is_started, &ReplicationChannel::io_thread);
 }
 
-bool is_restarted_holder(const ServerState& replica, const CommitHolders& holders) {
+bool is_restarted_semi_sync_replica(const ServerState& replica, const CommitHolders& holders) {
   const auto holder = std::ranges::find(holders.replicas, replica.key, &ReplicaProcess::key);
   return holder != holders.replicas.end() && !is_same_start(holder->started, replica.started);
 }
@@ -56,12 +56,12 @@ Done enable_replica_role(Operation& operation, Server& replica) {
 
 }  // namespace
 
-Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
-                             const CommitHolders& holders) {
+Done await_restarted_replicas(Operation& operation, Server& master, std::vector<Server*> replicas,
+                              const CommitHolders& holders) {
   using namespace std::chrono_literals;
   const auto is_awaited = [&](const Server* replica) {
     const auto& state = replica->state;
-    return replica->is_read() && is_restarted_holder(state, holders) && has_started_receiver(state) &&
+    return replica->is_read() && is_restarted_semi_sync_replica(state, holders) && has_started_receiver(state) &&
            !(recovery::receives_from(state, master.state) &&
              state.received.contains(recovery::logged_by(master.state)));
   };
@@ -100,7 +100,7 @@ boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& 
       past.restart = format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }
   }
-  co_return assess_writes(readings, past, cluster::Unread());
+  co_return assess_writes(readings, past, cluster::UnreachableServer());
 }
 
 Done restore_roles(Operation& operation, Server& master, const std::vector<Server*>& replicas,

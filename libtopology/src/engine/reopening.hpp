@@ -10,8 +10,8 @@ namespace topology::operations {
 
 // Holders that have restarted may have lost their relay logs, which leaves the master with the only copy of some
 // acknowledged commits. This gives them a short time to fetch these again. Errors: the master no longer answers.
-[[nodiscard]] Done await_restarted_holders(Operation& operation, Server& master, std::vector<Server*> replicas,
-                                           const CommitHolders& holders);
+[[nodiscard]] Done await_restarted_replicas(Operation& operation, Server& master, std::vector<Server*> replicas,
+                                            const CommitHolders& holders);
 
 // The facts for safety::may_take_writes(). Errors: the master no longer answers.
 [[nodiscard]] boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(

@@ -59,7 +59,7 @@ bool clears_relay_log(const mysql::Change& change, const ServerState& replica) {
 
 // Only the lack of acknowledgements keeps such a server from committing. Reads it, if it is an old master.
 boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server& server) {
-  if (!operation.terms().is_deposed(server.key())) {
+  if (!operation.terms().is_old_master(server.key())) {
     co_return false;
   }
   const auto read = co_await server.read();
@@ -70,7 +70,7 @@ boost::asio::awaitable<bool> is_unfenced_old_master(Operation& operation, Server
 Result<void> check_release(const Operation& operation, const Server& server, const mysql::Change& change) {
   const auto* const role = std::get_if<mysql::SemiSyncSource>(&change);
   if (role == nullptr || role->enabled || server.state.read_only || !server.state.semi_sync.master_enabled ||
-      is_writer(operation, server) || !operation.terms().is_deposed(server.key())) {
+      is_writer(operation, server) || !operation.terms().is_old_master(server.key())) {
     return {};
   }
   return operation.refuse(Refusal::second_writer, "old master {} is not fenced, and would commit without semi-sync",
@@ -147,7 +147,7 @@ std::vector<Server*> replicas_to_enlist(const Operation& operation, const Server
       possible.push_back({terms.last_probe(each->key()), each->state.semi_sync.replica_enabled});
     }
   }
-  const auto chosen = recovery::choose_ackers(std::move(possible), *source, wait_count + 1);
+  const auto chosen = recovery::choose_semi_sync_replicas(std::move(possible), *source, wait_count + 1);
   auto enlisted = replicas;
   std::erase_if(enlisted, [&](const Server* each) {
     return each->state.semi_sync.replica_enabled || std::ranges::count(chosen, each->key()) == 0;

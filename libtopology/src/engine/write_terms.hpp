@@ -25,9 +25,9 @@ class WriteTerms {
   virtual void end_interruption(const InstanceKey& replica) = 0;
   [[nodiscard]] virtual bool is_interrupted(const InstanceKey& replica) const = 0;
   // Those of the server's present replicas that could acknowledge its commits, once they have the role.
-  [[nodiscard]] virtual std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const = 0;
+  [[nodiscard]] virtual std::vector<InstanceKey> possible_semi_sync_replicas(const InstanceKey& server) const = 0;
   // An old master, until it has rejoined or an operator has made it writable.
-  [[nodiscard]] virtual bool is_deposed(const InstanceKey& server) const = 0;
+  [[nodiscard]] virtual bool is_old_master(const InstanceKey& server) const = 0;
   // False for a replica that is drained, or whose semi-sync role an operator has disabled.
   [[nodiscard]] virtual bool may_enlist(const InstanceKey& replica) const = 0;
   // The last process of the server that was seen without flushing each commit, until its end has been examined.

@@ -194,7 +194,7 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
 
 Done check_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
                      const recovery::ReadOnlyMaster& known) {
-  auto done = co_await await_restarted_holders(operation, master, replicas, known.holders);
+  auto done = co_await await_restarted_replicas(operation, master, replicas, known.holders);
   if (!done) {
     co_return done;
   }
@@ -376,7 +376,7 @@ Done change_role(Operation& operation, Server& server) {
     co_await release_sources(operation, server, changes);
   }
   if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
-    const auto possible = operation.terms().possible_ackers(server.key()).size();
+    const auto possible = operation.terms().possible_semi_sync_replicas(server.key()).size();
     std::ranges::transform(safety::still_commits(state, std::max<std::size_t>(possible, server.semi_sync_clients())),
                            std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }

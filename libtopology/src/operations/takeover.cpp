@@ -75,14 +75,14 @@ class Takeover {
            master_.state.channels.size() <= (master_.state.channel(plan_.channel) == nullptr ? 0U : 1U);
   }
   Done stop_candidate();
-  Done await_ackers();
+  Done await_semi_sync_replicas();
   Done confirm_closed();
   Done confirm_closed_during(Done last_step);
   [[nodiscard]] Clock::duration round_trip() const { return std::max(master_.round_trip(), candidate_.round_trip()); }
   [[nodiscard]] Clock::duration window_timeout() const {
     auto network = time_between(master_, candidate_, Exchange::receiver);
-    for (const auto& acker : setup_.late_ackers) {
-      network = std::max(network, acker.server->network_time(Exchange::receiver));
+    for (const auto& semi_sync_replica : setup_.late_semi_sync_replicas) {
+      network = std::max(network, semi_sync_replica.server->network_time(Exchange::receiver));
     }
     return std::max(operation_.options.window_timeout, network);
   }
@@ -272,10 +272,10 @@ Done Takeover::connect_old_master(BinlogCoordinates start) {
 
 // The role is switched on when they are connected: with wait_no_replica off, it would begin as asynchronous otherwise.
 // The replicas are asked too: MySQL's count of clients still includes one that has stopped.
-Done Takeover::await_ackers() {
+Done Takeover::await_semi_sync_replicas() {
   const auto begun = Clock::now();
   std::vector<Server*> ackers(setup_.old_master_acknowledges ? 1 : 0, &master_);
-  for (const auto* list : {&setup_.early_ackers, &setup_.late_ackers}) {
+  for (const auto* list : {&setup_.early_semi_sync_replicas, &setup_.late_semi_sync_replicas}) {
     std::ranges::transform(*list, std::back_inserter(ackers), &Sibling::server);
   }
   const auto count = ackers.size();
@@ -371,17 +371,18 @@ Done Takeover::window() {
     co_return done;
   }
   std::vector<Done> ackers;
-  for (auto acker : setup_.late_ackers) {
+  for (auto semi_sync_replica : setup_.late_semi_sync_replicas) {
     // Its coordinates in the old master's log are valid for an undo only until its applier runs.
-    acker.channel.sql_thread = acker.channel.uses_gtid() ? acker.channel.sql_thread : ThreadState::stopped;
-    ackers.push_back(follow_candidate(operation_, plan_, std::move(acker), deadline_));
+    semi_sync_replica.channel.sql_thread =
+        semi_sync_replica.channel.uses_gtid() ? semi_sync_replica.channel.sql_thread : ThreadState::stopped;
+    ackers.push_back(follow_candidate(operation_, plan_, std::move(semi_sync_replica), deadline_));
   }
   if (setup_.old_master_connects && !connects_before_lock()) {
     ackers.push_back(connect_old_master(plan_.start_position));
   }
   done = co_await all_of(std::move(ackers));
   if (done && plan_.wait_count > 0) {
-    auto waiting = await_ackers();
+    auto waiting = await_semi_sync_replicas();
     done = co_await confirm_closed_during(std::move(waiting));
   } else if (done && !setup_.is_master_lost) {
     done = co_await confirm_closed();
@@ -393,7 +394,7 @@ Done Takeover::window() {
 Done make_candidate_writable(Operation& operation, Server& master, const TakeoverSetup& setup) {
   auto& candidate = *setup.candidate;
   std::vector<Server*> ackers(setup.old_master_connects && !setup.is_master_lost ? 1 : 0, &master);
-  for (const auto* list : {&setup.early_ackers, &setup.late_ackers}) {
+  for (const auto* list : {&setup.early_semi_sync_replicas, &setup.late_semi_sync_replicas}) {
     std::ranges::transform(*list, std::back_inserter(ackers), &Sibling::server);
   }
   auto open = opening_of(candidate, ackers);

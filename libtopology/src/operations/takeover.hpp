@@ -26,8 +26,8 @@ struct TakeoverSetup {
 
   // Without semi-sync: the sibling that is moved first, to show that the candidate can be replicated from.
   std::optional<Sibling> trial{};
-  std::vector<Sibling> early_ackers{};  // moved while the old master still takes writes
-  std::vector<Sibling> late_ackers{};   // moved in the window
+  std::vector<Sibling> early_semi_sync_replicas{};  // moved while the old master still takes writes
+  std::vector<Sibling> late_semi_sync_replicas{};   // moved in the window
   bool old_master_acknowledges = false;
   bool old_master_connects =
       false;                    // in the window: to acknowledge, or because no other server has tried the candidate

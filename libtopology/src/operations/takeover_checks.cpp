@@ -157,9 +157,10 @@ Result<void> plan_semi_sync(const Operation& operation, const Server& master, Ta
       !(ackers.back().channel.auto_position && candidate.log_replica_updates)) {
     ackers.pop_back();
   }
-  for (const auto& acker : ackers) {
-    const bool is_early = present > setup.plan.wait_count && acker.channel.uses_gtid() && candidate.log_replica_updates;
-    (is_early ? setup.early_ackers : setup.late_ackers).push_back(acker);
+  for (const auto& semi_sync_replica : ackers) {
+    const bool is_early =
+        present > setup.plan.wait_count && semi_sync_replica.channel.uses_gtid() && candidate.log_replica_updates;
+    (is_early ? setup.early_semi_sync_replicas : setup.late_semi_sync_replicas).push_back(semi_sync_replica);
     present -= is_early ? 1 : 0;
   }
   setup.old_master_acknowledges = ackers.size() < setup.plan.wait_count && can_master_acknowledge;

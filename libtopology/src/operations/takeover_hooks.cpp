@@ -52,9 +52,9 @@ void update_siblings(Operation& operation, const Server& master, TakeoverSetup& 
 }
 
 // Replaces those that can no longer acknowledge by other siblings, and returns how many there are.
-std::size_t choose_ackers_again(Operation& operation, const Server& master, TakeoverSetup& setup) {
-  auto siblings = std::exchange(setup.early_ackers, {});
-  std::ranges::copy(std::exchange(setup.late_ackers, {}), std::back_inserter(siblings));
+std::size_t choose_semi_sync_replicas_again(Operation& operation, const Server& master, TakeoverSetup& setup) {
+  auto siblings = std::exchange(setup.early_semi_sync_replicas, {});
+  std::ranges::copy(std::exchange(setup.late_semi_sync_replicas, {}), std::back_inserter(siblings));
   std::ranges::copy_if(setup.siblings, std::back_inserter(siblings), [&](const Sibling& each) {
     return is_quick_to_move(each) || !setup.old_master_acknowledges || setup.is_master_lost;
   });
@@ -67,7 +67,8 @@ std::size_t choose_ackers_again(Operation& operation, const Server& master, Take
         is_started(channel->io_thread) && is_started(channel->sql_thread) && server.state.semi_sync.replica_enabled &&
         (moved == nullptr || server.state.semi_sync.replica_status) &&
         !is_blocked(server, *channel, Stop::change_of_source) && chosen.insert(&server).second) {
-      (moved != nullptr ? setup.early_ackers : setup.late_ackers).push_back({&server, *channel});
+      (moved != nullptr ? setup.early_semi_sync_replicas : setup.late_semi_sync_replicas)
+          .push_back({&server, *channel});
     }
   }
   return chosen.size();
@@ -76,8 +77,9 @@ std::size_t choose_ackers_again(Operation& operation, const Server& master, Take
 // Without the old master there is no way back, so the wait count is lowered, as in a failover.
 Done plan_semi_sync_again(Operation& operation, Server& master, TakeoverSetup& setup) {
   auto& plan = setup.plan;
-  const auto planned = setup.early_ackers.size() + setup.late_ackers.size() + (setup.old_master_acknowledges ? 1 : 0);
-  auto count = choose_ackers_again(operation, master, setup);
+  const auto planned = setup.early_semi_sync_replicas.size() + setup.late_semi_sync_replicas.size() +
+                       (setup.old_master_acknowledges ? 1 : 0);
+  auto count = choose_semi_sync_replicas_again(operation, master, setup);
   setup.old_master_acknowledges =
       count < planned && !setup.is_master_lost && setup.has_account && !master.state.lacks_semi_sync_replica;
   auto done = Result<void>();

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 namespace {
 
 // Rule 3: a replica of the candidate may hold writes that were acknowledged there, unless it refuses connections.
-Done check_unread_follower(Operation& operation, Server& replica, const Server& candidate) {
+Done check_unreachable_follower(Operation& operation, Server& replica, const Server& candidate) {
   const auto followers = operation.replicas_of(candidate.key());
   const bool may_follow = !replica.journaled.pending.empty() || std::ranges::count(followers, &replica) > 0;
   if (replica.is_read() || !may_follow) {
@@ -30,7 +30,7 @@ Done check_unread_follower(Operation& operation, Server& replica, const Server& 
 
 // A candidate that only seems lost may take writes at any moment. Once the semi-sync replicas that the takeover has
 // given it are stopped, what they have is final, and they acknowledge nothing that the undo would discard.
-Done stop_ackers(Operation& operation, const std::vector<Server*>& replicas, const Server& candidate) {
+Done stop_semi_sync_replicas(Operation& operation, const std::vector<Server*>& replicas, const Server& candidate) {
   Phase phase;
   for (auto* each : replicas) {
     const auto* channel = channel_from(operation, *each, candidate);
@@ -41,7 +41,8 @@ Done stop_ackers(Operation& operation, const std::vector<Server*>& replicas, con
   return operation.apply(std::move(phase));
 }
 
-// Takes the inverse of stop_ackers() out of a replica's journal. After a resume it may be there more than once.
+// Takes the inverse of stop_semi_sync_replicas() out of a replica's journal. After a resume it may be there more than
+// once.
 Changes take_restart(Server& replica) {
   const auto starts_receiver = [](const mysql::Change& change) {
     const auto* const start = std::get_if<mysql::StartThreads>(&change);
@@ -116,7 +117,7 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
     co_return true;
   }
   for (auto* replica : replicas) {
-    const auto read = co_await check_unread_follower(operation, *replica, candidate);
+    const auto read = co_await check_unreachable_follower(operation, *replica, candidate);
     if (!read) {  // a stored writer stays the master, and is recovered as such
       co_return is_writer(operation, candidate) ? Result<bool>(true) : Result<bool>(read.error());
     }
@@ -124,7 +125,7 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
   if (!can_replicas_testify(operation, candidate)) {
     co_return true;
   }
-  const auto stopped = co_await stop_ackers(operation, replicas, candidate);
+  const auto stopped = co_await stop_semi_sync_replicas(operation, replicas, candidate);
   if (!stopped) {
     co_return stopped.error();
   }

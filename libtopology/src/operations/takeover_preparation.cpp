@@ -131,8 +131,8 @@ Done prepare_takeover(Operation& operation, Server& master, const TakeoverSetup&
   if (setup.trial) {  // there is none with semi-sync
     parts.push_back(move_by_gtid(operation, *setup.trial->server, setup.trial->channel, candidate));
   }
-  for (const auto& acker : setup.early_ackers) {
-    parts.push_back(move_by_gtid(operation, *acker.server, acker.channel, candidate));
+  for (const auto& semi_sync_replica : setup.early_semi_sync_replicas) {
+    parts.push_back(move_by_gtid(operation, *semi_sync_replica.server, semi_sync_replica.channel, candidate));
   }
   done = co_await all_of(std::move(parts));
   co_return done;

@@ -33,7 +33,7 @@ Done keep_completed_move(Operation& operation, Server& replica) {
   const bool has_connected = now.is_replicating() || (now.uses_gtid() && !now.read_coordinates.file.empty());
   const auto& source = operation.source_of(now);
   auto& former = operation.server(known_name(operation, back->source));
-  bool stays = is_writer(operation, source) && (has_connected || operation.terms().is_deposed(former.key()));
+  bool stays = is_writer(operation, source) && (has_connected || operation.terms().is_old_master(former.key()));
   if (!stays && has_connected && now.uses_mariadb_gtid() && former.instance && former.instance->is_replica()) {
     const auto read = co_await former.read();
     const auto received = TransactionSet::parse(Flavour::mariadb, now.retrieved_gtid_set);

@@ -25,7 +25,7 @@ bool has_no_replica_left(const Node& old, const Node& successor, const Topology&
 }  // namespace
 
 // No recovery has this uid, so the server is treated like one whose recovery has been purged.
-DeposedMaster deposed_unseen(const Node& old, const Node& successor, const ClusterId& cluster, const FleetView& view) {
+DeposedMaster replaced_unseen(const Node& old, const Node& successor, const ClusterId& cluster, const FleetView& view) {
   auto uid = format("unseen:{}:{}", old.key(), old.observation->check.last_seen.time_since_epoch().count());
   DeposedMaster deposed{.key = old.key(),
                         .recovery_uid = std::move(uid),
@@ -33,7 +33,7 @@ DeposedMaster deposed_unseen(const Node& old, const Node& successor, const Clust
                         .successor = successor.key(),
                         .identity = identity_of(*old.instance()),
                         .successor_identity = identity_of(*successor.instance()),
-                        .rival_since = view.now};
+                        .second_writer_since = view.now};
   for (const auto replica : successor.replicas) {
     deposed.followers.push_back(view.topology->node(replica).key());
   }
@@ -58,7 +58,7 @@ void note_lost(MemberNotes& notes, const InstanceKey& server, const ClusterId& c
   loss->since = view.now;
 }
 
-void note_deposed(MemberNotes& notes, const DeposedMaster& server) {
+void note_old_master(MemberNotes& notes, const DeposedMaster& server) {
   file_note(notes, server.key, server.cluster_id).deposed = server.is_settled ? std::nullopt : std::optional(server);
   if (!server.is_replaced) {
     return;
@@ -74,7 +74,7 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server) {
   }
 }
 
-std::vector<DeposedMaster> noted_as_deposed(const MemberNotes& notes) {
+std::vector<DeposedMaster> noted_as_old_master(const MemberNotes& notes) {
   std::vector<DeposedMaster> servers;
   for (const auto& [key, note] : notes) {
     if (note.deposed) {
@@ -153,7 +153,7 @@ std::vector<DeposedMaster> abandoned_masters(const Cluster& cluster, const Node&
     if (seen != nullptr && !node->observation->check.last_check_valid && !seen->read_only && !seen->is_replica() &&
         (seen->semi_sync.master_status || !seen->replicas.empty()) &&
         has_no_replica_left(*node, master, *view.topology) && !view.note_on(key).deposed) {
-      masters.push_back(deposed_unseen(*node, master, cluster.id, view));
+      masters.push_back(replaced_unseen(*node, master, cluster.id, view));
     }
   }
   return masters;

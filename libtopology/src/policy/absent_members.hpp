@@ -11,8 +11,8 @@ MemberNote& file_note(MemberNotes& notes, const InstanceKey& server, const Clust
 // A server that is lost already keeps what is known of it.
 void note_lost(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster, const FleetView& view);
 // The cluster's other absent members get the new successor.
-void note_deposed(MemberNotes& notes, const DeposedMaster& server);
-[[nodiscard]] std::vector<DeposedMaster> noted_as_deposed(const MemberNotes& notes);
+void note_old_master(MemberNotes& notes, const DeposedMaster& server);
+[[nodiscard]] std::vector<DeposedMaster> noted_as_old_master(const MemberNotes& notes);
 
 // The lost server has answered since, and still has an old master as its source.
 [[nodiscard]] bool is_stranded(const InstanceKey& server, const FleetView& view);
@@ -34,7 +34,7 @@ void note_deposed(MemberNotes& notes, const DeposedMaster& server);
                                                            const FleetView& view);
 
 // The entry of the fence list for a master that was replaced without a recovery.
-[[nodiscard]] DeposedMaster deposed_unseen(const Node& old, const Node& successor, const ClusterId& cluster,
-                                           const FleetView& view);
+[[nodiscard]] DeposedMaster replaced_unseen(const Node& old, const Node& successor, const ClusterId& cluster,
+                                            const FleetView& view);
 
 }  // namespace topology::supervisor

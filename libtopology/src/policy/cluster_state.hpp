@@ -42,8 +42,8 @@ struct Release {
 struct Readings {
   std::optional<MasterLastSeen> ping{};  // of the master
   bool are_events_read = false;
-  bool may_be_deposed = false;  // the server at the top
-  bool is_in_flux = false;      // a recovery or an operation is running
+  bool may_be_replaced = false;  // the server at the top
+  bool is_in_flux = false;       // a recovery or an operation is running
   AbsentMembers absent{};
   std::optional<Release> release{};
   std::vector<InstanceKey> silent_replicas{};  // whose probes are overdue; under a write term, or while commits wait
@@ -79,7 +79,7 @@ struct ClusterState {
   const auto& record = view.record_of(cluster.id);
   const auto* const master = serving_master(*view.topology, cluster);
   const bool is_recorded =
-      master != nullptr && record.master == master->key() && !readings.may_be_deposed && !record.is_standby();
+      master != nullptr && record.master == master->key() && !readings.may_be_replaced && !record.is_standby();
   return {cluster,
           view,
           policy,

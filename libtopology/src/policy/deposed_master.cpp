@@ -63,8 +63,8 @@ void DeposedMaster::follow(const DeposedMaster& latest) {
   is_replaced = latest.is_replaced;
 }
 
-std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
-                                      std::span<const recovery::JournalEntry> entries, const RecoveryOrder& order) {
+std::vector<DeposedMaster> replaced_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
+                                       std::span<const recovery::JournalEntry> entries, const RecoveryOrder& order) {
   const auto journal = read_journal(entries);
   DeposedMaster master{recovery.key, recovery.uid, recovery.cluster_id, recovery.key, recovery.participants};
   master.identity = master.successor_identity = journal.master_identity;
@@ -80,13 +80,13 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
     master.successor_tls = std::move(successor.tls);
     master.successor_options = read_forgotten_channel(entries);
 
-    master.rival_since = recovery.ended_at;
+    master.second_writer_since = recovery.ended_at;
     servers.push_back(master);
     servers.back().is_demoted = order.is_takeover();
     servers.back().stays_stopped = order.is_takeover() && !order.command.ends_with("-auto");
   }
   master.was_master = false;
-  master.rival_since.reset();
+  master.second_writer_since.reset();
   for (const auto& candidate : may_be_writable) {
     if (candidate != master.successor) {
       master.key = candidate;
@@ -97,8 +97,8 @@ std::vector<DeposedMaster> deposed_by(const Recovery& recovery, const std::vecto
   return servers;
 }
 
-std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries, const StepsOf& steps_of,
-                                           std::vector<DeposedMaster> noted) {
+std::vector<DeposedMaster> old_masters_of(const std::vector<Recovery>& recoveries, const StepsOf& steps_of,
+                                          std::vector<DeposedMaster> noted) {
   std::vector<DeposedMaster> masters;
   std::set<InstanceKey> decided;
   std::map<std::string, DeposedMaster> latest;  // by cluster
@@ -120,7 +120,7 @@ std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveri
   for (const auto& recovery : recoveries) {
     if (recovery.type == "MasterRecovery") {
       const auto steps = read_steps(recovery.uid);
-      for (auto& server : deposed_by(recovery, writable_candidates(steps), journal_of(steps), read_order(steps))) {
+      for (auto& server : replaced_by(recovery, writable_candidates(steps), journal_of(steps), read_order(steps))) {
         add(std::move(server), steps);
       }
     }
@@ -131,7 +131,7 @@ std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveri
     std::erase_if(noted, [&](const DeposedMaster& each) { return each.recovery_uid == recovery.uid; });
   }
   for (auto& server : noted) {
-    server.rival_since = server.was_master ? std::optional(SystemTime()) : std::nullopt;
+    server.second_writer_since = server.was_master ? std::optional(SystemTime()) : std::nullopt;
     add(server, read_steps(server.recovery_uid));
   }
   return masters;

@@ -57,7 +57,7 @@ struct DeposedMaster {
   // When it was replaced; empty once it cannot be mistaken for the master. An old master that comes back takes writes
   // until it is fenced, and a replica that the recovery could not reach follows it: the two look like a healthy
   // cluster.
-  std::optional<SystemTime> rival_since{};
+  std::optional<SystemTime> second_writer_since{};
   std::optional<SystemTime> serves_alone_since{};
 
   // Of this server and the successor.
@@ -68,29 +68,29 @@ struct DeposedMaster {
   void follow(const DeposedMaster& latest);
   // It is no rival once it is seen read-only or as a replica, or has been made the master again: others replicate from
   // it, and its successor does so too, or has not served for ten seconds.
-  void update_rivalry(const Topology& topology);
+  void update_second_writer(const Topology& topology);
 
   friend bool operator==(const DeposedMaster&, const DeposedMaster&) = default;
 
  private:
-  [[nodiscard]] bool is_still_rival(const Topology& topology);
+  [[nodiscard]] bool is_still_second_writer(const Topology& topology);
 };
 
 // Whom one recovery of a master leaves to be fenced: the failed master if it was replaced, and the candidates that may
 // be writable. Pure.
-[[nodiscard]] std::vector<DeposedMaster> deposed_by(const Recovery& recovery,
-                                                    const std::vector<InstanceKey>& may_be_writable,
-                                                    std::span<const recovery::JournalEntry> entries,
-                                                    const RecoveryOrder& order = {});
+[[nodiscard]] std::vector<DeposedMaster> replaced_by(const Recovery& recovery,
+                                                     const std::vector<InstanceKey>& may_be_writable,
+                                                     std::span<const recovery::JournalEntry> entries,
+                                                     const RecoveryOrder& order = {});
 
 using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>;
 
-// deposed_by() of all recoveries of masters, without servers that a later recovery made a master. The recoveries are as
-// the state gives them, the newest first, and so is the result. Without steps it has only replaced masters, and none of
-// them is settled. `noted` are those of the cluster records, which outlast the recoveries. Pure.
-[[nodiscard]] std::vector<DeposedMaster> deposed_masters(const std::vector<Recovery>& recoveries,
-                                                         const StepsOf& steps_of = {},
-                                                         std::vector<DeposedMaster> noted = {});
+// replaced_by() of all recoveries of masters, without servers that a later recovery made a master. The recoveries are
+// as the state gives them, the newest first, and so is the result. Without steps it has only replaced masters, and none
+// of them is settled. `noted` are those of the cluster records, which outlast the recoveries. Pure.
+[[nodiscard]] std::vector<DeposedMaster> old_masters_of(const std::vector<Recovery>& recoveries,
+                                                        const StepsOf& steps_of = {},
+                                                        std::vector<DeposedMaster> noted = {});
 
 // A remark in the history of a recovery, by which every later leader knows that a candidate must be fenced.
 [[nodiscard]] RecoveryStep may_be_writable_remark(const Recovery& recovery, const InstanceKey& candidate);

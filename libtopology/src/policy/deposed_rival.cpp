@@ -40,7 +40,7 @@ bool may_serve(const Node& master, SystemTime since) {
 // that leader.
 bool was_back_in_cluster(const Topology& topology, const DeposedMaster& old) {
   const auto is_newer = [&](const Node& node) {
-    return node.instance() != nullptr && node.observation->check.last_seen > old.rival_since;
+    return node.instance() != nullptr && node.observation->check.last_seen > old.second_writer_since;
   };
   const auto index = topology.find(old.key);
   const auto* const master = master_of_successor(topology, old.successor);
@@ -54,9 +54,9 @@ bool was_back_in_cluster(const Topology& topology, const DeposedMaster& old) {
 
 }  // namespace
 
-bool DeposedMaster::is_still_rival(const Topology& topology) {
+bool DeposedMaster::is_still_second_writer(const Topology& topology) {
   const auto before = std::exchange(serves_alone_since, std::nullopt);
-  const auto since = rival_since.value();
+  const auto since = second_writer_since.value();
   const auto* node = probe_since(topology, key, since);
   if (node == nullptr) {
     return !is_settled || !was_back_in_cluster(topology, *this);
@@ -80,9 +80,9 @@ bool DeposedMaster::is_still_rival(const Topology& topology) {
   return now - *serves_alone_since < longest_fencing;
 }
 
-void DeposedMaster::update_rivalry(const Topology& topology) {
-  if (rival_since && !is_still_rival(topology)) {
-    rival_since.reset();
+void DeposedMaster::update_second_writer(const Topology& topology) {
+  if (second_writer_since && !is_still_second_writer(topology)) {
+    second_writer_since.reset();
   }
 }
 

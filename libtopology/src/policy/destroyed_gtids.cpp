@@ -70,7 +70,7 @@ std::vector<InstanceKey> possible_holders(const DestroyedGtids& destroyed, const
   return holders;
 }
 
-void examine_holder(MemberNote& note, const FleetView& view) {
+void examine_semi_sync_replica(MemberNote& note, const FleetView& view) {
   const auto* const member = view.find(note.key);
   if (member == nullptr || !member->observation->check.last_check_valid ||
       member->observation->check.last_checked == SystemTime()) {

@@ -10,7 +10,7 @@ namespace topology::supervisor {
                                                         const FleetView& view);
 
 // Removes the entries of MemberNote::may_hold that the member's latest probe rules out.
-void examine_holder(MemberNote& note, const FleetView& view);
+void examine_semi_sync_replica(MemberNote& note, const FleetView& view);
 
 // By the member's latest probe; null if it has none of the GTIDs in its note.
 [[nodiscard]] const DestroyedGtids* destroyed_gtids_on(const Node& member, const FleetView& view);

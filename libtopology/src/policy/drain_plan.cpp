@@ -69,7 +69,8 @@ class DrainPlanner {
           {Refusal::group_member,
            format("{} is a member of a replication group, whose majority orchestrator does not protect", node.key())});
     }
-    takes_acker_ = takes_acker_ || (leaves(node) && source == master_ && recovery::is_acknowledging(node));
+    takes_semi_sync_replica_ =
+        takes_semi_sync_replica_ || (leaves(node) && source == master_ && recovery::is_acknowledging(node));
     if (!stays(node) || source == nullptr || &node == master_) {
       return;
     }
@@ -82,7 +83,7 @@ class DrainPlanner {
       plan_.moves.emplace_back(node.key(), source->key());
     }
     if (source != nullptr && source == master_ && node.instance()->primary_channel()->is_replicating()) {
-      ackers_ += recovery::is_acknowledging(node) ? 1U : 0U;
+      semi_sync_replicas_ += recovery::is_acknowledging(node) ? 1U : 0U;
       if (leaves(*master_)) {
         plan_.candidates.push_back(node.key());
       }
@@ -92,9 +93,9 @@ class DrainPlanner {
   // The successor of a master that leaves is taken to be one of its semi-sync replicas.
   void add_semi_sync(DurabilityRules rules) {
     const auto& role = master_->instance()->semi_sync;
-    const auto left = ackers_ - (leaves(*master_) && ackers_ > 0 ? 1 : 0);
+    const auto left = semi_sync_replicas_ - (leaves(*master_) && semi_sync_replicas_ > 0 ? 1 : 0);
     plan_.wait_count = role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0;
-    if ((!takes_acker_ && !leaves(*master_)) ||
+    if ((!takes_semi_sync_replica_ && !leaves(*master_)) ||
         safety::still_commits(observed_state(*master_->instance()), left).empty()) {
       return;
     }
@@ -114,8 +115,8 @@ class DrainPlanner {
   const FleetView& view_;
   const Topology& topology_;
   const Node* master_ = nullptr;
-  std::uint32_t ackers_ = 0;  // that stay
-  bool takes_acker_ = false;
+  std::uint32_t semi_sync_replicas_ = 0;  // that stay
+  bool takes_semi_sync_replica_ = false;
   DrainPlan plan_;
 };
 

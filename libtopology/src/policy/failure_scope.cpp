@@ -94,7 +94,7 @@ class Scope {
     lost.refuses_connections = details_.refuses_connections;
     if (record.last_writer() == lost.key) {
       lost.holders = next(record.term(), recovery::term::Pinged{lost.pings.answered, view_.now}).value().holders;
-      drop_moved_holders(lost, replicas, record);
+      drop_moved_replicas(lost, replicas, record);
     }
   }
 
@@ -147,7 +147,7 @@ class Scope {
   }
 
   // The failover does not read a holder that has left the master, so the baseline must stand in for it.
-  void drop_moved_holders(LostMaster& lost, std::span<const Contender> replicas, const ClusterRecord& record) const {
+  void drop_moved_replicas(LostMaster& lost, std::span<const Contender> replicas, const ClusterRecord& record) const {
     std::erase_if(lost.holders.replicas, [&](const ReplicaProcess& holder) {
       const auto index = topology_.find(holder.key);
       if (!index || !lost.holders.is_in_baseline(holder.key) ||

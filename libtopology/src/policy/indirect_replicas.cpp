@@ -60,7 +60,7 @@ std::vector<Repair> move_up_indirect_replica(const ClusterState& state) {
           {node.observation->instance, node.instance()->semi_sync.replica_enabled, state.is_reserved(node)});
     }
   }
-  const auto chosen = recovery::choose_ackers(std::move(indirect), *master.instance(), 1);
+  const auto chosen = recovery::choose_semi_sync_replicas(std::move(indirect), *master.instance(), 1);
   if (receiving >= record.holders.wait_count || chosen.empty()) {
     return {};
   }

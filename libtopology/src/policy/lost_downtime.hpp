@@ -23,7 +23,7 @@ inline constexpr const char* lost_in_recovery = "lost-in-recovery";
                                                          std::chrono::minutes length);
 
 // Notes the lost servers that a leader of release 0.5 has not noted, or has dropped from the record. The recoveries
-// are the newest first, and `masters` is deposed_masters() of them.
+// are the newest first, and `masters` is old_masters_of() of them.
 void derive_losses(MemberNotes& notes, const FleetView& view, std::span<const Recovery> recoveries,
                    std::span<const DeposedMaster> masters);
 

@@ -132,7 +132,7 @@ class MemberAssessment {
                                 : make_remedy("start it; if it is gone for good, use ", mention({"forget", key}))};
     }
     if (const auto* const destroyed = destroyed_gtids_on(node, view_); destroyed != nullptr && &node != &master_) {
-      return judge_holder(node, *destroyed);
+      return judge_semi_sync_replica(node, *destroyed);
     }
     // Errant transactions that are still there are reported with the state of its replication.
     if (auto doubt = doubt_about(node, view_); !doubt.empty() && &node != &master_ && !has_only_errant_doubt(node)) {
@@ -161,7 +161,7 @@ class MemberAssessment {
   }
 
   // The advisor adds the rebuild to the remedy.
-  [[nodiscard]] Judged judge_holder(const Node& node, const DestroyedGtids& destroyed) const {
+  [[nodiscard]] Judged judge_semi_sync_replica(const Node& node, const DestroyedGtids& destroyed) const {
     return {State::diverged, recovery::describe(destroyed),
             is_issued_again(destroyed, master_)
                 ? make_remedy("the master has the same GTIDs, so compare their data; if it is equal, use ",
@@ -278,7 +278,7 @@ void follow_notes(MemberNotes& notes, const Cluster& cluster, const FleetView& v
     const auto& node = view.topology->node(index);
     const auto& check = node.observation->check;
     if (const auto found = notes.find(node.key()); found != notes.end() && !found->second.may_hold.empty()) {
-      examine_holder(found->second, view);
+      examine_semi_sync_replica(found->second, view);
     }
     const auto* const channel = check.last_check_valid ? node.instance()->primary_channel() : nullptr;
     if (channel == nullptr || (channel->last_sql_errno == 0 && !notes.contains(node.key())) ||

@@ -56,7 +56,7 @@ class OutsideChannelRules {
       repair.operation->value = channel->source.to_string();
     }
     report_lost_sources(*master);
-    if (record_.source && !state_.readings.may_be_deposed && (!record_.is_standby() || keep_closed(*master))) {
+    if (record_.source && !state_.readings.may_be_replaced && (!record_.is_standby() || keep_closed(*master))) {
       keep_channel(*master);
     }
     return std::move(repairs_);

@@ -36,7 +36,7 @@ std::vector<Repair> plan(const ClusterState& state) {
   if (repairs.empty() && state.master != nullptr) {
     apply(repair_settings, repair_roles);
   }
-  apply(start_interrupted_replicas, release_master, stop_stranded_ackers, move_stranded_replicas,
+  apply(start_interrupted_replicas, release_master, stop_stranded_replicas, move_stranded_replicas,
         move_up_indirect_replica, return_old_masters, move_outside_channel, serve_readers);
   std::ranges::stable_sort(repairs, std::less(), &Repair::activity);
   return repairs;

@@ -135,7 +135,7 @@ class DataPoints {
         problems.push_back(format("commits would wait if {} failed", name));
       }
     }
-    if (!doubt_about_holders(lost_, survivors).empty()) {
+    if (!doubt_about_semi_sync_replicas(lost_, survivors).empty()) {
       problems.push_back(
           format("a failover would wait if data center {} failed, because a semi-sync replica is there too", home));
     }

@@ -160,7 +160,7 @@ const Node* new_source_of(const InstanceKey& replica, const FleetView& view, con
   return !is_there && intent_of(cluster, view, policy).rejoins ? &master : nullptr;
 }
 
-std::vector<Repair> stop_stranded_ackers(const ClusterState& state) {
+std::vector<Repair> stop_stranded_replicas(const ClusterState& state) {
   const auto& view = state.view;
   std::vector<Repair> repairs;
   for (const auto& key : state.readings.absent.stranded_replicas) {

@@ -10,7 +10,7 @@ namespace topology::supervisor {
                                         const SupervisorPolicy& policy);
 [[nodiscard]] std::vector<Repair> move_stranded_replicas(const ClusterState& state);
 // Under a write term they must not acknowledge for their old master meanwhile, whether or not they can be moved.
-[[nodiscard]] std::vector<Repair> stop_stranded_ackers(const ClusterState& state);
+[[nodiscard]] std::vector<Repair> stop_stranded_replicas(const ClusterState& state);
 
 // Whether OldMaster::divergence is wanted.
 [[nodiscard]] bool may_be_rebuilt(const DeposedMaster& old_master, const ClusterState& state);

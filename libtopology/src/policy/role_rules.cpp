@@ -110,7 +110,8 @@ class RoleRules {
       }
     }
     const std::size_t spares = policy_.analysis.enforce_exact_semi_sync_replicas ? 0 : 1;
-    return recovery::choose_ackers(std::move(possible), *master_.instance(), record_.wait_count.wanted + spares);
+    return recovery::choose_semi_sync_replicas(std::move(possible), *master_.instance(),
+                                               record_.wait_count.wanted + spares);
   }
 
   // Enough of the chosen replicas are listed and receive. The probes differ in age, so this may take a few rounds.

@@ -140,7 +140,7 @@ bool StalledMaster::note_progress(const ClusterState& state, std::span<const Nod
 void StalledMaster::follow(const ClusterState& state, Clock::time_point now) {
   const auto& intent = state.intent;
   const auto& master = *state.view.find(intent.master);
-  const bool is_managed = intent.rules.manages_semi_sync && intent.recovers_master && !state.readings.may_be_deposed;
+  const bool is_managed = intent.rules.manages_semi_sync && intent.recovers_master && !state.readings.may_be_replaced;
   auto ready = ready_replicas(master, state.view);
   const bool can_be_replaced = std::ranges::all_of(ready, can_be_frozen);  // that precedes its fence
   // A master that may write alone is not replaced by replicas that cannot connect to it.
@@ -193,7 +193,7 @@ void StalledMaster::note_release(Clock::time_point now) {
 
 std::vector<Repair> repair_roles_by_ping(const ClusterState& state) {
   const auto& ping = state.readings.ping;
-  if (state.master != nullptr || !ping || ping->read_only || state.readings.may_be_deposed ||
+  if (state.master != nullptr || !ping || ping->read_only || state.readings.may_be_replaced ||
       !unacknowledged_commits(*ping, state.view.now, state.policy.detection.ping_interval)) {
     return {};
   }

@@ -9,7 +9,8 @@
 
 namespace topology::recovery {
 
-std::vector<InstanceKey> choose_ackers(std::vector<PossibleAcker> replicas, const Instance& master, std::size_t count) {
+std::vector<InstanceKey> choose_semi_sync_replicas(std::vector<PossibleAcker> replicas, const Instance& master,
+                                                   std::size_t count) {
   std::erase_if(replicas, [&](const PossibleAcker& each) {
     return !each.instance->semi_sync.available || !why_cannot_pass_on(*each.instance, master).empty();
   });

@@ -18,7 +18,7 @@ struct PossibleAcker {
 
 // At most `count` replicas from which a successor could get transactions. It prefers other data centers than the
 // master's, then different ones, then higher priorities, then the replicas that have the role. Pure.
-[[nodiscard]] std::vector<InstanceKey> choose_ackers(std::vector<PossibleAcker> replicas, const Instance& master,
-                                                     std::size_t count);
+[[nodiscard]] std::vector<InstanceKey> choose_semi_sync_replicas(std::vector<PossibleAcker> replicas,
+                                                                 const Instance& master, std::size_t count);
 
 }  // namespace topology::recovery

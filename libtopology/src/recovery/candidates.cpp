@@ -15,7 +15,7 @@ namespace {
 
 // A master that waits for semi-sync replicas has acknowledged nothing that all of them lack. Had it given up waiting
 // since its last ping, it would have lived for the whole timeout without answering another one.
-bool only_ackers_count(const Situation& situation, std::span<const Contender> all) {
+bool only_semi_sync_replicas_count(const Situation& situation, std::span<const Contender> all) {
   constexpr std::chrono::seconds least_timeout{5};
   if (situation.lost.rules.needs_proof && !situation.policy.accept_any_loss) {
     return true;  // or else the choice is refused for lack of proof
@@ -90,7 +90,7 @@ Candidates make_candidates(const LostMaster& lost, std::span<const Contender> co
                             .servers = readable,
                             .received = received,
                             .has_gtids = !result.seen.empty()};
-  const bool trusts_semi_sync = only_ackers_count(situation, contenders);
+  const bool trusts_semi_sync = only_semi_sync_replicas_count(situation, contenders);
   for (const auto* contender : sorted) {
     auto& candidate = result.all.emplace_back();
     candidate.contender = contender;

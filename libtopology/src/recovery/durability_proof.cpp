@@ -242,7 +242,7 @@ std::string doubt_about_semi_sync(const LostMaster& lost) {
   return lost.holders.wait_count == 0 ? format("{} has not been seen to wait for semi-sync replicas", lost.key) : "";
 }
 
-std::string doubt_about_holders(const LostMaster& lost, std::span<const Contender> replicas) {
+std::string doubt_about_semi_sync_replicas(const LostMaster& lost, std::span<const Contender> replicas) {
   const auto& holders = lost.holders.replicas;
   std::vector<std::string> doubts;
   for (const auto& holder : holders) {
@@ -290,7 +290,7 @@ std::string doubt_about_holders(const LostMaster& lost, std::span<const Contende
 std::string doubt_about_durability(const LostMaster& lost, std::span<const Contender> replicas,
                                    const Contender& successor, const TransactionSet& transactions) {
   auto doubt = doubt_about_semi_sync(lost);
-  doubt = doubt.empty() ? doubt_about_holders(lost, replicas) : doubt;
+  doubt = doubt.empty() ? doubt_about_semi_sync_replicas(lost, replicas) : doubt;
   if (!doubt.empty()) {
     return doubt;
   }

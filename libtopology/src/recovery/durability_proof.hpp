@@ -47,7 +47,7 @@ void note_shutdown(CommitHolders& holders, const MasterLastSeen& ping, SystemTim
 // The master waited for its replicas before each acknowledgement.
 [[nodiscard]] std::string doubt_about_semi_sync(const LostMaster& lost);
 // Enough of the replicas that acknowledged have been read, and still have their relay logs.
-[[nodiscard]] std::string doubt_about_holders(const LostMaster& lost, std::span<const Contender> replicas);
+[[nodiscard]] std::string doubt_about_semi_sync_replicas(const LostMaster& lost, std::span<const Contender> replicas);
 // Both of these, and a successor with `transactions` has what was acknowledged earlier.
 [[nodiscard]] std::string doubt_about_durability(const LostMaster& lost, std::span<const Contender> replicas,
                                                  const Contender& successor, const TransactionSet& transactions);

@@ -19,7 +19,7 @@ class RawPeer {
  public:
   explicit RawPeer(int descriptor) : descriptor_(descriptor) {}
   RawPeer(RawPeer&& other) noexcept
-      : descriptor_(std::exchange(other.descriptor_, -1)), unread_(std::move(other.unread_)) {}
+      : descriptor_(std::exchange(other.descriptor_, -1)), unreachable_(std::move(other.unreachable_)) {}
   RawPeer(const RawPeer&) = delete;
   RawPeer& operator=(const RawPeer&) = delete;
   ~RawPeer() { close(); }
@@ -27,18 +27,18 @@ class RawPeer {
   // Head and body of the next request; the body by Content-Length. What there is of it when it does not come.
   std::string request() {
     std::size_t end = std::string::npos;
-    while ((end = unread_.find("\r\n\r\n")) == std::string::npos) {
+    while ((end = unreachable_.find("\r\n\r\n")) == std::string::npos) {
       if (!fill()) {
-        return std::exchange(unread_, "");
+        return std::exchange(unreachable_, "");
       }
     }
     constexpr std::string_view field = "Content-Length: ";
-    const auto length = unread_.find(field);
-    const auto size = end + 4 + (length < end ? std::stoul(unread_.substr(length + field.size(), 20)) : 0);
-    while (unread_.size() < size && fill()) {
+    const auto length = unreachable_.find(field);
+    const auto size = end + 4 + (length < end ? std::stoul(unreachable_.substr(length + field.size(), 20)) : 0);
+    while (unreachable_.size() < size && fill()) {
     }
-    auto taken = unread_.substr(0, size);
-    unread_.erase(0, size);
+    auto taken = unreachable_.substr(0, size);
+    unreachable_.erase(0, size);
     return taken;
   }
   void answer(std::string_view body) {
@@ -75,12 +75,12 @@ class RawPeer {
     if (size <= 0) {
       return false;
     }
-    unread_.append(piece, static_cast<std::size_t>(size));
+    unreachable_.append(piece, static_cast<std::size_t>(size));
     return true;
   }
 
   int descriptor_;
-  std::string unread_;
+  std::string unreachable_;
   bool timed_out_ = false;
 };
 

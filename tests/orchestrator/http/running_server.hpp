@@ -114,25 +114,25 @@ class RawClient {
   std::string rest() {
     while (fill()) {
     }
-    return std::exchange(unread_, "") + (timed_out_ ? "timeout" : "");
+    return std::exchange(unreachable_, "") + (timed_out_ ? "timeout" : "");
   }
 
  private:
   std::string read_response(bool with_body) {
     std::size_t end = std::string::npos;
-    while ((end = unread_.find("\r\n\r\n")) == std::string::npos && fill()) {
+    while ((end = unreachable_.find("\r\n\r\n")) == std::string::npos && fill()) {
     }
     if (end == std::string::npos) {
-      return std::exchange(unread_, "") + (timed_out_ ? "timeout" : "closed");
+      return std::exchange(unreachable_, "") + (timed_out_ ? "timeout" : "closed");
     }
     end += 4;
     constexpr std::string_view field = "Content-Length: ";
-    const auto length = unread_.find(field);
-    const auto size = with_body && length < end ? std::stoul(unread_.substr(length + field.size(), 20)) : 0;
-    while (unread_.size() < end + size && fill()) {
+    const auto length = unreachable_.find(field);
+    const auto size = with_body && length < end ? std::stoul(unreachable_.substr(length + field.size(), 20)) : 0;
+    while (unreachable_.size() < end + size && fill()) {
     }
-    auto taken = unread_.substr(0, end + size);
-    unread_.erase(0, end + size);
+    auto taken = unreachable_.substr(0, end + size);
+    unreachable_.erase(0, end + size);
     return taken;
   }
   bool fill() {
@@ -143,12 +143,12 @@ class RawClient {
     if (size <= 0) {
       return false;
     }
-    unread_.append(piece, static_cast<std::size_t>(size));
+    unreachable_.append(piece, static_cast<std::size_t>(size));
     return true;
   }
 
   int descriptor_;
-  std::string unread_;
+  std::string unreachable_;
   bool timed_out_ = false;
 };
 

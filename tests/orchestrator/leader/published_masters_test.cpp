@@ -86,9 +86,9 @@ TEST_CASE("of two co-masters the writable one is published") {
 TEST_CASE("of two clusters with a claim to one alias only the one that has it is published") {
   const auto picture = picture_of({{"a1", ""}, {"b1", ""}, {"b2", "b1", read_only}}, one_alias);
   CHECK(masters_to_publish(picture) == Masters{{"shop", {"b1", 3306}}});
-  const auto rivals = topology::rival_masters(picture);
-  REQUIRE(rivals.size() == 1);
-  CHECK(rival_warning(rivals[0]) ==
+  const auto second_writers = topology::rival_masters(picture);
+  REQUIRE(second_writers.size() == 1);
+  CHECK(rival_warning(second_writers[0]) ==
         "shop: a1:3306 is writable, too; the master is still b1:3306: it has more replicas (1)");
 }
 

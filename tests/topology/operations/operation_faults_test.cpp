@@ -117,9 +117,9 @@ TEST_CASE("The semi-sync replicas of a lost candidate are stopped before its wri
   const bool is_resumed = GENERATE(false, true);
   CAPTURE(is_mariadb, servers, has_written, is_resumed);
   Modeled cluster({.is_mariadb = is_mariadb, .semi_sync = true, .servers = servers});
-  const auto acker = db(servers == 2 ? 0 : 2);
+  const auto semi_sync_replica = db(servers == 2 ? 0 : 2);
   auto& candidate = cluster.model->servers.at(db(1));
-  auto& channels = cluster.model->servers.at(acker).state.channels;
+  auto& channels = cluster.model->servers.at(semi_sync_replica).state.channels;
   const auto acknowledges = [&] {
     return !channels.empty() && channels.front().source == db(1) && is_started(channels.front().io_thread);
   };

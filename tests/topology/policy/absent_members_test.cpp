@@ -31,7 +31,7 @@ struct Absence {
     for (const auto& server : recovery.lost_replicas) {
       note_lost(*notes, server, "shop", view());
     }
-    note_deposed(*notes, deposed_by(recovery, {}, {}).front());
+    note_old_master(*notes, replaced_by(recovery, {}, {}).front());
   }
   void downtime(const char* server, const char* reason) const {
     said->downtimes[key(server)] = {.key = key(server), .reason = reason, .ends_at = earlier + std::chrono::hours(4)};
@@ -62,7 +62,7 @@ TEST_CASE_METHOD(Absence, "A lost replica is taken only from a master that was r
   }
   SECTION("after a leader that keeps no such notes") {
     downtime("db9", GENERATE(as<const char*>(), lost_in_recovery, "restore"));
-    derive_losses(*notes, view(), history, deposed_masters(history));
+    derive_losses(*notes, view(), history, old_masters_of(history));
   }
   CHECK(note_on(*notes, key("db9")).lost.value().successor == key("db4"));
   CHECK(is_stranded_below("db2"));
@@ -75,15 +75,15 @@ TEST_CASE_METHOD(Absence, "A lost replica is taken only from a master that was r
 TEST_CASE_METHOD(Absence, "An old master stays on the fence list when its recovery is purged") {
   record(failover("db1", "db2"));
   elect();
-  const auto noted = noted_as_deposed(*notes);
-  CHECK(deposed_masters({}, {}, noted).at(0).successor == key("db2"));
+  const auto noted = noted_as_old_master(*notes);
+  CHECK(old_masters_of({}, {}, noted).at(0).successor == key("db2"));
   // A leader that keeps no such notes has replaced the successor.
-  CHECK(deposed_masters({failover("db2", "db3")}, {}, noted).at(1).successor == key("db3"));
-  CHECK(deposed_masters({failover("db2", "db1")}, {}, noted).size() == 1);
+  CHECK(old_masters_of({failover("db2", "db3")}, {}, noted).at(1).successor == key("db3"));
+  CHECK(old_masters_of({failover("db2", "db1")}, {}, noted).size() == 1);
   const auto has_rejoined = [&](const std::string&) {
     return std::vector{settlement_remark(noted.at(0), Settlement::rejoined, "")};
   };
-  CHECK(deposed_masters({}, has_rejoined, noted).at(0).is_settled);
+  CHECK(old_masters_of({}, has_rejoined, noted).at(0).is_settled);
 }
 
 TEST_CASE_METHOD(Absence, "A lost server gets the recovery's downtime only when its operator's has ended") {

@@ -41,7 +41,7 @@ Recovery failed(Recovery recovery) {
 // "old<present master", by the newest recovery first.
 std::vector<std::string> names(const std::vector<Recovery>& newest_first) {
   std::vector<std::string> names;
-  for (const auto& master : deposed_masters(newest_first)) {
+  for (const auto& master : old_masters_of(newest_first)) {
     names.push_back(master.key.hostname + "<" + master.successor.hostname);
   }
   return names;
@@ -78,7 +78,7 @@ TEST_CASE("The latest recovery that names a server says whether it has lost its 
 }
 
 TEST_CASE("A remark settles the matter, and the steps of the recovery do not") {
-  const auto master = deposed_masters({replaced("db1", "db2")}).front();
+  const auto master = old_masters_of({replaced("db1", "db2")}).front();
   RecoveryStep step;
   step.epoch = 7;
   step.phase = "begins";
@@ -138,12 +138,12 @@ TEST_CASE("A candidate that may be writable is fenced after any recovery, until 
   const StepsOf steps_of = [&](const std::string& uid) {
     return uid == first.uid ? std::vector{may_be_writable_remark(first, key("db2"))} : std::vector<RecoveryStep>();
   };
-  const auto alone = deposed_masters({first}, steps_of);
+  const auto alone = old_masters_of({first}, steps_of);
   REQUIRE(alone.size() == 1);
   CHECK(alone[0].key == key("db2"));
   CHECK_FALSE(alone[0].is_replaced);
 
-  const auto both = deposed_masters({replaced("db1", "db3"), first}, steps_of);
+  const auto both = old_masters_of({replaced("db1", "db3"), first}, steps_of);
   REQUIRE(both.size() == 2);
   CHECK(both[1].key == key("db2"));
   CHECK(both[1].successor == key("db3"));
@@ -151,7 +151,7 @@ TEST_CASE("A candidate that may be writable is fenced after any recovery, until 
 
   auto second = replaced("db1", "db2");
   second.uid = "second";
-  const auto promoted = deposed_masters({second, first}, steps_of);
+  const auto promoted = old_masters_of({second, first}, steps_of);
   REQUIRE(promoted.size() == 1);
   CHECK(promoted[0].key == key("db1"));
 }
@@ -165,7 +165,7 @@ TEST_CASE("Identities and the successor's TLS settings come from the journal") {
   std::ranges::copy(topology::recovery::journal_facts(old_identity), std::back_inserter(facts));
   const RecoveryStep evidence{.name = "save-evidence", .phase = "begins", .record = facts_json(facts)};
   const auto master =
-      deposed_masters({replaced("db1", "db2")}, [&](const std::string&) { return std::vector{evidence}; }).at(0);
+      old_masters_of({replaced("db1", "db2")}, [&](const std::string&) { return std::vector{evidence}; }).at(0);
   CHECK(master.identities() == KnownIdentities{{key("db1"), old_identity}, {key("db2"), *successor.identity}});
   CHECK(rejoin_request(Fleet().build(), master).tls == successor.tls);
 }

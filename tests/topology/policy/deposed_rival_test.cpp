@@ -18,12 +18,12 @@ Fleet after_recovery() {
 }
 
 DeposedMaster replaced_ago(std::chrono::hours age) {
-  return {.key = key("db1"), .successor = key("db2"), .rival_since = topology_test::now - age};
+  return {.key = key("db1"), .successor = key("db2"), .second_writer_since = topology_test::now - age};
 }
 
 bool is_replaced(Fleet& fleet, DeposedMaster master = replaced_ago(std::chrono::hours(1))) {
-  master.update_rivalry(fleet.build());
-  return master.rival_since.has_value();
+  master.update_second_writer(fleet.build());
+  return master.second_writer_since.has_value();
 }
 
 }  // namespace
@@ -61,8 +61,8 @@ TEST_CASE("An old master counts again only when it has served alone for ten seco
   auto master = replaced_ago(std::chrono::hours(1));
   const auto is_replaced_after = [&](int seconds) {
     fleet.check("db1").last_seen += std::chrono::seconds(seconds);
-    master.update_rivalry(fleet.build());
-    return master.rival_since.has_value();
+    master.update_second_writer(fleet.build());
+    return master.second_writer_since.has_value();
   };
   fleet.check("db2").last_check_valid = false;
   CHECK(is_replaced_after(0));

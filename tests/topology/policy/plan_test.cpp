@@ -27,7 +27,7 @@ struct AfterFailover {
       fleet.check(name).last_check_valid = false;
       note_lost(*notes, key(name), "shop", view);
     }
-    note_deposed(*notes, {.key = key("db1"), .cluster_id = "shop", .successor = key("db2")});
+    note_old_master(*notes, {.key = key("db1"), .cluster_id = "shop", .successor = key("db2")});
   }
 
   void probe() {

@@ -152,10 +152,10 @@ TEST_CASE_METHOD(ThreeInTerm, "Semi-sync replicas are spread over the other data
     servers.back()->attributes.data_center = place;
     if (servers.size() > 1) replicas.push_back({servers.back(), servers.size() % 2 == 0});
   }
-  CHECK(choose_ackers(replicas, *servers[0], 2) == std::vector{db(4), db(5)});
+  CHECK(choose_semi_sync_replicas(replicas, *servers[0], 2) == std::vector{db(4), db(5)});
   servers[4]->log_bin = false;
   servers[3]->channels.front().sql_delay = std::chrono::hours(1);
-  CHECK(choose_ackers(replicas, *servers[0], 3) == std::vector{db(3), db(2)});
+  CHECK(choose_semi_sync_replicas(replicas, *servers[0], 3) == std::vector{db(3), db(2)});
 }
 
 }  // namespace

@@ -114,7 +114,7 @@ asio::awaitable<bool> MasterOpening::look() {
   tasks.push_back(context_.engine.read_all(replicas_));
   co_await run_all(std::move(tasks));
   if (read) {
-    read = co_await await_restarted_holders(context_.engine, server_, replicas_, master_.holders);
+    read = co_await await_restarted_replicas(context_.engine, server_, replicas_, master_.holders);
   }
   judge_master(read);
   if (!context_.report.errors.empty()) {

@@ -24,7 +24,7 @@ namespace {
 // The lost candidate of a switchover counts only if it is fenced, and has written nothing.
 bool was_left_stopped(const ServerState& replica, const LostMaster& lost, const WriteTerms& terms) {
   return terms.is_interrupted(replica.key) ||
-         (terms.is_deposed(replica.key) && replica.read_only && !replica.executed.empty() &&
+         (terms.is_old_master(replica.key) && replica.read_only && !replica.executed.empty() &&
           lost.holders.baseline.contains(logged_by(replica)));
 }
 
@@ -72,7 +72,9 @@ void ReplicaConnection::take_error(const Error& error) {
   candidate_.trouble = error.message();
   const bool refuses = is_from_server(error) && error.number != shutting_down && error.code != Errc::connection_lost;
   const bool lives = refuses || (login_error_.code && error.code == Errc::timeout);
-  unread_ = lives ? Unread::alive : error.code == Errc::timeout ? Unread::silent : Unread::gone;
+  unreachable_ = lives                         ? UnreachableServer::alive
+                 : error.code == Errc::timeout ? UnreachableServer::silent
+                                               : UnreachableServer::gone;
 }
 
 void ReplicaConnection::record_stall(BinlogCoordinates position) {
@@ -151,7 +153,7 @@ void ReplicaConnection::take_outcome(const Result<void>& outcome, steady_clock::
   take_error(outcome.error());
   // On a silent host the statement ends early, after a second login has timed out.
   if (steady_clock::now() >= begun + options_.statement_timeout && options_.statement_timeout > 2 * login_timeout_) {
-    unread_ = Unread::alive;
+    unreachable_ = UnreachableServer::alive;
   }
 }
 

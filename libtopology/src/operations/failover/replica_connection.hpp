@@ -29,7 +29,7 @@ class ReplicaConnection {
   using Task = boost::asio::awaitable<void>;
   using Condition = std::function<bool(const ReplicationChannel&)>;
   // The reasons why a replica cannot be read.
-  enum class Unread {
+  enum class UnreachableServer {
     gone,
     silent,  // it is frozen or cut off, or its logins are slow
     alive,   // it refuses the session or a statement, or accepts logins while a statement hangs
@@ -77,7 +77,9 @@ class ReplicaConnection {
   [[nodiscard]] const ReplicationChannel* channel() const noexcept;
   [[nodiscard]] std::chrono::sys_seconds server_start() const;
   [[nodiscard]] bool is_usable() const noexcept { return candidate_.trouble.empty(); }
-  [[nodiscard]] bool is_unread(Unread reason) const noexcept { return !is_usable() && unread_ == reason; }
+  [[nodiscard]] bool is_unreachable(UnreachableServer reason) const noexcept {
+    return !is_usable() && unreachable_ == reason;
+  }
   // It is read through the detector's connection, because it answers no new one. No other server could connect either.
   [[nodiscard]] bool accepts_no_connection() const noexcept {
     return is_usable() && login_error_.code && !is_from_server(login_error_);
@@ -97,7 +99,9 @@ class ReplicaConnection {
   [[nodiscard]] bool has_failed_to_freeze() const noexcept { return was_told_to_stop_ && is_receiving(); }
   // A statement that stops its threads has timed out, and may still take effect.
   [[nodiscard]] bool may_stop_late() const noexcept { return may_stop_late_; }
-  [[nodiscard]] bool is_busy() const noexcept { return may_stop_late_ && (is_usable() || is_unread(Unread::alive)); }
+  [[nodiscard]] bool is_busy() const noexcept {
+    return may_stop_late_ && (is_usable() || is_unreachable(UnreachableServer::alive));
+  }
   // It has no GTIDs, and its relay log ends within a transaction. The state shows that part as not received.
   [[nodiscard]] bool ends_in_partial_transaction() const noexcept { return partial_end_.has_value(); }
   // The name by which it reaches the source.
@@ -154,7 +158,7 @@ class ReplicaConnection {
   std::shared_ptr<TrialLogin> trial_login_;
   std::chrono::milliseconds login_timeout_ = options_.connect_timeout;
   Error login_error_;  // the error of the latest login, while the detector's connection is used instead
-  Unread unread_ = Unread::gone;
+  UnreachableServer unreachable_ = UnreachableServer::gone;
   bool may_lack_grants_ = false;
   bool is_resumed_ = false;
   bool was_read_only_ = false;

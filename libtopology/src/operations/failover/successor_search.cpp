@@ -49,7 +49,7 @@ boost::asio::awaitable<void> SuccessorSearch::begin() {
     }
   }
   const auto is_newly_silent = [](const auto& replica) {
-    return replica->is_unread(ReplicaSession::Unread::silent) && !replica->candidate().is_silent;
+    return replica->is_unreachable(ReplicaSession::UnreachableServer::silent) && !replica->candidate().is_silent;
   };
   if (std::ranges::any_of(replicas, is_newly_silent)) {
     co_await failover_.liveness.check();
@@ -112,7 +112,7 @@ boost::asio::awaitable<std::optional<ChosenReplica>> SuccessorSearch::next() {
   while (failover_.liveness.is_dead() && !failover_.context.is_left()) {
     const auto begun = RecoveryContext::Clock::now();
     const bool are_read = co_await read_slow_replicas(failover_);
-    if (!are_read || refuse_for_unread_replica(failover_)) {
+    if (!are_read || refuse_for_unreachable_replica(failover_)) {
       break;
     }
     failover_.record_relay_logs();
@@ -138,7 +138,7 @@ boost::asio::awaitable<std::optional<ChosenReplica>> SuccessorSearch::next() {
     if (replicas.yield_to_other_master()) {
       break;
     }
-    if (chosen && !has_unread_replica(failover_)) {
+    if (chosen && !has_unreachable_replica(failover_)) {
       auto late = co_await freeze_remaining_receivers(failover_, *chosen, std::move(remaining));
       std::ranges::move(late.frozen, std::back_inserter(frozen_late_));
       if (late.is_choice_valid) {

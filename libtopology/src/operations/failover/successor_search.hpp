@@ -40,9 +40,9 @@ class SuccessorSearch {
 // Waits for the replicas whose logins are slow. False if the failover ends.
 [[nodiscard]] boost::asio::awaitable<bool> read_slow_replicas(Failover& failover);
 // Ends the failover if a replica that cannot be read may have transactions that the others lack.
-[[nodiscard]] bool refuse_for_unread_replica(Failover& failover);
+[[nodiscard]] bool refuse_for_unreachable_replica(Failover& failover);
 // Whether one of those two has something to do.
-[[nodiscard]] bool has_unread_replica(const Failover& failover);
+[[nodiscard]] bool has_unreachable_replica(const Failover& failover);
 
 // ---- catch_up.cpp --------------------------------------------------------------------------------------------------
 

@@ -50,8 +50,8 @@ std::uint32_t count_semi_sync_replicas(const Failover& failover, const NewMaster
     const auto* const replica = failover.replicas.find(key);
     return replica == nullptr || replica->role.is_following() || !replica->is_usable();
   };
-  return static_cast<std::uint32_t>(
-      std::ranges::count_if(failover.context.engine.terms().possible_ackers(master.replica->key()), may_follow));
+  return static_cast<std::uint32_t>(std::ranges::count_if(
+      failover.context.engine.terms().possible_semi_sync_replicas(master.replica->key()), may_follow));
 }
 
 }  // namespace

@@ -27,14 +27,16 @@ bool is_slow_to_log_in(const Failover& failover, const ReplicaSession& replica) 
   const auto probed =
       failover.failure.lost.rules.needs_proof ? failover.context.engine.terms().last_probe(replica.key()) : nullptr;
   return (probed && !is_same_start(probed->started, replica.candidate().instance->started)) ||
-         (replica.is_unread(ReplicaSession::Unread::silent) && failover.context.is_answering(replica.key()));
+         (replica.is_unreachable(ReplicaSession::UnreachableServer::silent) &&
+          failover.context.is_answering(replica.key()));
 }
 
 // A replica that was unreadable before the failure does not count, because it would prevent every failover.
 bool may_hold_more(const Failover& failover, const ReplicaSession& replica) {
-  using Unread = ReplicaSession::Unread;
-  const bool is_alive = replica.accepts_no_connection() || replica.is_unread(Unread::alive) ||
-                        (replica.is_unread(Unread::silent) && failover.context.is_answering(replica.key()));
+  using UnreachableServer = ReplicaSession::UnreachableServer;
+  const bool is_alive =
+      replica.accepts_no_connection() || replica.is_unreachable(UnreachableServer::alive) ||
+      (replica.is_unreachable(UnreachableServer::silent) && failover.context.is_answering(replica.key()));
   if (!is_alive || !replica.candidate().staleness.empty() || failover.is_master_fenced ||
       failover.policy.accept_any_loss) {
     return false;
@@ -68,7 +70,7 @@ boost::asio::awaitable<void> read_slow_replica(Failover& failover, ReplicaSessio
 
 }  // namespace
 
-bool has_unread_replica(const Failover& failover) {
+bool has_unreachable_replica(const Failover& failover) {
   return std::ranges::any_of(failover.replicas.all(), [&](const auto& replica) {
     return is_slow_to_log_in(failover, *replica) || may_hold_more(failover, *replica);
   });
@@ -99,7 +101,7 @@ boost::asio::awaitable<bool> read_slow_replicas(Failover& failover) {
   co_return liveness.is_dead() && !failover.replicas.refuse_interference();
 }
 
-bool refuse_for_unread_replica(Failover& failover) {
+bool refuse_for_unreachable_replica(Failover& failover) {
   const auto& all = failover.replicas.all();
   for (const auto& replica : all) {
     if (failover.policy.accept_any_loss && replica->accepts_no_connection()) {

@@ -60,7 +60,7 @@ Controller::Task Controller::run_rounds(std::shared_ptr<Controller> self) {
 
 Controller::Task Controller::run_round() {
   auto view = context_.view();
-  updates_.check_holders(view);
+  updates_.check_semi_sync_replicas(view);
   for (const auto& cluster : view.topology->clusters()) {
     const auto started = view.record_of(cluster.id).started;
     co_await updates_.update(cluster, view);

@@ -238,7 +238,7 @@ void RecordUpdates::confirm(const ClusterId& cluster, const Node& writer, const 
   context_.fence_list->release(writer.key(), reason);
   for (const auto* const old : former_writers(record, writer, view)) {
     if (context_.fence_list->successor_of(old->key()) != writer.key()) {
-      context_.fence_list->add({deposed_unseen(*old, writer, cluster, view)});
+      context_.fence_list->add({replaced_unseen(*old, writer, cluster, view)});
     }
   }
   if (record.last_writer() != writer.key()) {
@@ -278,7 +278,7 @@ void RecordUpdates::distrust_first_probes(const ClusterRecord& record, const Top
   }
 }
 
-void RecordUpdates::check_holders(const FleetView& view) {
+void RecordUpdates::check_semi_sync_replicas(const FleetView& view) {
   const auto earlier = std::exchange(checked_topology_, view.topology);
   for (auto& [cluster, record] : records_) {
     if (record.is_unconfirmed()) {

@@ -18,7 +18,7 @@ class RecordUpdates {
       : inspection_(std::move(inspection)), reviews_(std::make_shared<TermReviews>(context)), context_(context) {}
 
   // The steps of a round, in this order. The arguments must outlive the tasks.
-  void check_holders(const FleetView& view);
+  void check_semi_sync_replicas(const FleetView& view);
   Task update(const Cluster& cluster, const FleetView& view);
   // Deletes the records of forgotten servers and clusters.
   void purge(const FleetView& view);

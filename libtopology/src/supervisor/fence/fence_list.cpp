@@ -33,7 +33,7 @@ std::chrono::milliseconds attempt_interval(std::size_t rank) {
 
 struct FenceHistory {
   std::vector<Recovery> recoveries;    // the latest ones
-  std::vector<DeposedMaster> masters;  // see deposed_masters()
+  std::vector<DeposedMaster> masters;  // see old_masters_of()
 };
 
 Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& view) {
@@ -49,7 +49,7 @@ Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& v
     }
     return steps ? std::move(*steps) : std::vector<RecoveryStep>();
   };
-  auto masters = deposed_masters(*recoveries, steps_of, std::move(noted));
+  auto masters = old_masters_of(*recoveries, steps_of, std::move(noted));
   return error ? Result<FenceHistory>(*error) : FenceHistory{std::move(*recoveries), std::move(masters)};
 }
 
@@ -76,7 +76,7 @@ asio::awaitable<bool> FenceList::load() {
   Result<FenceHistory> history = make_error(Errc::busy, "the state cannot be read");
   const bool has_records = co_await context_.keeper->load();
   if (has_records) {
-    const auto question = [noted = noted_as_deposed(*context_.notes)](StoreView& view) {
+    const auto question = [noted = noted_as_old_master(*context_.notes)](StoreView& view) {
       return read_history(noted, view);
     };
     history = co_await context_.store.ask(question);
@@ -91,13 +91,14 @@ asio::awaitable<bool> FenceList::load() {
   loaded_ = true;
   const auto view = context_.view();
   for (auto master : history->masters) {
-    if (master.rival_since == SystemTime() && !master.is_settled) {  // the time has been purged with its recovery
-      master.rival_since = view.now;
+    if (master.second_writer_since == SystemTime() &&
+        !master.is_settled) {  // the time has been purged with its recovery
+      master.second_writer_since = view.now;
     }
     if (master.is_settled) {
       settled_.emplace(master.key, master);
     }
-    if ((!master.is_settled || master.rival_since > view.now - address_reserved_for) &&
+    if ((!master.is_settled || master.second_writer_since > view.now - address_reserved_for) &&
         watch_of(master.key) == nullptr) {
       watches_.push_back(
           std::make_shared<OldMasterWatch>(context_, std::move(master), CertificateSettlement::Watched::later));
@@ -136,9 +137,9 @@ void FenceList::add_one(const DeposedMaster& server) {
   if (server.is_replaced) {
     remove(server.successor);
   }
-  if (server.rival_since) {
-    end_rivalry(server.key);
-    end_rivalry(server.successor);
+  if (server.second_writer_since) {
+    forget_second_writer(server.key);
+    forget_second_writer(server.successor);
   }
   for (auto& [key, known] : settled_) {
     if (server.is_replaced && known.cluster_id == server.cluster_id) {
@@ -152,7 +153,7 @@ void FenceList::add_one(const DeposedMaster& server) {
       watch->follow(server);
     }
     if (known.key == server.key && known.recovery_uid == server.recovery_uid) {
-      known.rival_since = server.rival_since;
+      known.second_writer_since = server.second_writer_since;
       is_known = true;
     }
   }
@@ -160,33 +161,33 @@ void FenceList::add_one(const DeposedMaster& server) {
     remove(server.key);
     const auto watched = CertificateSettlement::Watched::since_promotion;
     watches_.insert(watches_.begin(), std::make_shared<OldMasterWatch>(context_, server, watched));
-    note_deposed(context_.keeper->notes(), server);
+    note_old_master(context_.keeper->notes(), server);
     start_watches();
   }
 }
 
 void FenceList::add_demoted(const ClusterId& cluster, const InstanceKey& master, const InstanceKey& successor) {
-  end_rivalry(successor);
+  forget_second_writer(successor);
   DeposedMaster demoted{.key = master, .cluster_id = cluster, .successor = successor, .is_settled = true};
-  demoted.rival_since = std::chrono::system_clock::now();
+  demoted.second_writer_since = std::chrono::system_clock::now();
   watches_.push_back(std::make_shared<OldMasterWatch>(context_, demoted, CertificateSettlement::Watched::later));
 }
 
-void FenceList::end_rivalry(const InstanceKey& instance) {
+void FenceList::forget_second_writer(const InstanceKey& instance) {
   for (const auto& watch : watches_) {
     if (watch->master().key == instance) {
-      watch->master().rival_since.reset();
+      watch->master().second_writer_since.reset();
     }
   }
 }
 
-void FenceList::update_rivals(const Topology& topology) {
+void FenceList::update_second_writers(const Topology& topology) {
   const auto now = std::chrono::system_clock::now();
   for (const auto& watch : watches_) {
     auto& master = watch->master();
     // Only a later probe ends the rivalry, and the clock that timed the recovery may have been ahead.
-    master.rival_since = master.rival_since > now ? std::optional(now) : master.rival_since;
-    master.update_rivalry(topology);
+    master.second_writer_since = master.second_writer_since > now ? std::optional(now) : master.second_writer_since;
+    master.update_second_writer(topology);
   }
 }
 
@@ -209,7 +210,7 @@ void FenceList::release(const InstanceKey& instance, const std::string& reason) 
       context_.tasks.spawn("release of an old master", OldMasterWatch::release(watch, reason));
     }
   }
-  end_rivalry(instance);
+  forget_second_writer(instance);
   remove(instance);
 }
 
@@ -273,8 +274,8 @@ void FenceList::read_again(const InstanceKey& instance) {
 
 std::optional<InstanceKey> FenceList::successor_of(const InstanceKey& instance) const {
   const auto* const watch = watch_of(instance);
-  const bool is_deposed = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
-  return is_deposed ? std::optional(watch->master().successor) : std::nullopt;
+  const bool is_old_master = watch != nullptr && watch->master().is_replaced && !watch->has_lost_address();
+  return is_old_master ? std::optional(watch->master().successor) : std::nullopt;
 }
 
 std::unordered_set<InstanceKey> FenceList::successors(const Topology& topology) const {
@@ -290,7 +291,7 @@ std::unordered_set<InstanceKey> FenceList::successors(const Topology& topology) 
 MasterRole FenceList::role_of(const InstanceKey& server) const {
   const auto running = context_.activities.role_of(server);
   const auto is_unfenced = [&](const Watch& each) {
-    return each->master().rival_since && each->master().key == server;
+    return each->master().second_writer_since && each->master().key == server;
   };
   if (running == MasterRole::being_replaced || std::ranges::any_of(watches_, is_unfenced)) {
     return std::max(running, MasterRole::old_unfenced);

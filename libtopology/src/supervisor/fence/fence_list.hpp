@@ -31,7 +31,7 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   [[nodiscard]] boost::asio::awaitable<bool> load();
   void start();
   void stop();
-  // Adds the servers that deposed_by() names, at the promotion and again at the end of a recovery. Their watches start
+  // Adds the servers that replaced_by() names, at the promotion and again at the end of a recovery. Their watches start
   // at once.
   void add(const std::vector<DeposedMaster>& servers);
   // Adds a master whose takeover is not recorded yet. It counts as a rival, but the takeover keeps it read-only until
@@ -43,7 +43,7 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   void release(const InstanceKey& instance, const std::string& reason);
   // Call it when the server has rejoined or is released.
   void record_settlement(DeposedMaster server);
-  void update_rivals(const Topology& topology);
+  void update_second_writers(const Topology& topology);
   // Null unless the server is fenced. The pointer is valid until the next suspension.
   [[nodiscard]] const DeposedMaster* find(const InstanceKey& instance) const;
   [[nodiscard]] std::vector<DeposedMaster> all() const;
@@ -68,7 +68,7 @@ class FenceList : public std::enable_shared_from_this<FenceList> {
   static boost::asio::awaitable<void> run(std::shared_ptr<FenceList> self);
   void start_watches();
   void add_one(const DeposedMaster& server);
-  void end_rivalry(const InstanceKey& instance);
+  void forget_second_writer(const InstanceKey& instance);
   [[nodiscard]] OldMasterWatch* watch_of(const InstanceKey& key) const;
 
   Context& context_;

@@ -75,7 +75,7 @@ std::optional<operations::LastMaster> recall_last_writer(const InstanceKey& memb
 }
 
 // Without a record, a read-only server may be an old master whose successor is among the seeds.
-Departure describe_unread_seeds(const Node& server, const Context& context) {
+Departure describe_unreachable_seeds(const Node& server, const Context& context) {
   const bool is_idle = server.observation->check.last_check_valid && server.instance()->read_only && !server.master;
   const auto seeds = is_idle ? context.discovery.unread_seeds() : std::vector<InstanceKey>();
   if (seeds.empty()) {
@@ -127,7 +127,7 @@ Departure describe_departure(const InstanceKey& server, const Context& context) 
     return {};
   }
   if (recorded == nullptr) {
-    return describe_unread_seeds(*view.find(server), context);
+    return describe_unreachable_seeds(*view.find(server), context);
   }
   const auto& master = recorded->second.last_writer();
   const auto& node = view.topology->node(*view.topology->find(server));

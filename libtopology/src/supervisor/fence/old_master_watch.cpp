@@ -83,7 +83,7 @@ void OldMasterWatch::end_note() {
 }
 
 bool OldMasterWatch::is_finished() const {
-  return over_ && !running_ && !master_.rival_since && !certificate_->is_writing() &&
+  return over_ && !running_ && !master_.second_writer_since && !certificate_->is_writing() &&
          (context_.is_stopped || !context_.activities.must_wait(Work::old_master_check, master_.cluster_id));
 }
 

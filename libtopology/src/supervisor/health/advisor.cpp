@@ -82,7 +82,7 @@ bool has_outdated_probe(const DeposedMaster& old_master, Context& context, const
   }
   const auto& shown = *view.topology->node(*index).observation;
   return shown.check.last_check_valid && !shown.instance->read_only &&
-         (shown.check.last_seen < old_master.rival_since || !latest->check.last_check_valid ||
+         (shown.check.last_seen < old_master.second_writer_since || !latest->check.last_check_valid ||
           is_overdue(*latest, context.policy.analysis.view.poll_interval, view.now));
 }
 

@@ -79,8 +79,8 @@ void ActiveRecoveries::reconfigure() {
 // ---- Earlier recoveries---------------------------------------------------------------------------------------------
 
 asio::awaitable<void> ActiveRecoveries::load_history() {
-  const bool knows_deposed = co_await context_.fence_list->load();
-  if (!knows_deposed) {
+  const bool knows_old_master = co_await context_.fence_list->load();
+  if (!knows_old_master) {
     co_return;
   }
   const auto history = co_await context_.store.ask(read_unfinished_recoveries);
@@ -301,7 +301,7 @@ asio::awaitable<void> ActiveRecoveries::run(std::shared_ptr<ActiveRecoveries> se
   running.keeps_writer =
       kind_of(finding) == RecoveredKind::intermediate_master || (!is_automatic && recovery.order.may_live);
   bool has_ended = false;
-  recovery.on_deposed = [self, &finding](const std::vector<DeposedMaster>& servers) {
+  recovery.on_old_master = [self, &finding](const std::vector<DeposedMaster>& servers) {
     self->context_.fence_list->add(servers);
     self->context_.keeper->announce(finding.cluster.id);
     // The rest of the failover may wait for a silent replica, which a review can retire meanwhile.

@@ -141,7 +141,7 @@ HookValues hook_values(const Finding& finding, const RecoveryOrder& order, const
   return values;
 }
 
-void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const RecoveryReport& report) {
+void report_old_master(const RecoveryRun& run, const StoredJournal& journal, const RecoveryReport& report) {
   auto recovery = journal.recovery();
   if (recovery.type != type_name(RecoveredKind::master)) {
     return;
@@ -150,7 +150,7 @@ void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const Re
   recovery.successful = report.successful();
   recovery.successor = report.successor.value_or(InstanceKey{});
   recovery.participants = report.followers;
-  run.on_deposed(deposed_by(recovery, report.may_be_writable, journal.entries(), run.order));
+  run.on_old_master(replaced_by(recovery, report.may_be_writable, journal.entries(), run.order));
 }
 
 HookOptions hook_options(const Finding& finding, const RecoveryRun& run, Context& context, StoredJournal& journal) {
@@ -167,7 +167,7 @@ HookOptions hook_options(const Finding& finding, const RecoveryRun& run, Context
   options.is_takeover = run.order.is_takeover();
   options.log = context.log;
   options.on_claim_ended = [&journal, &run](const RecoveryReport& report) {
-    tell_deposed(run, journal, report);
+    report_old_master(run, journal, report);
     run.on_claim_ended(report);
   };
   if (run.around_pre_hooks) {
@@ -235,7 +235,7 @@ std::vector<Command> record_outcome(Context& context, const Finding& finding, co
     }
   }
   for (const auto& server : deposed) {
-    note_deposed(keeper.notes(), server);
+    note_old_master(keeper.notes(), server);
   }
   if (!lost.empty() || !deposed.empty()) {
     commands.push_back(keeper.save_command(cluster));

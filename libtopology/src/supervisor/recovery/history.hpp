@@ -16,8 +16,8 @@ namespace topology::supervisor {
 [[nodiscard]] HookOptions hook_options(const Finding& finding, const RecoveryRun& run, Context& context,
                                        StoredJournal& journal);
 
-// Calls RecoveryRun::on_deposed for the recovery of a master.
-void tell_deposed(const RecoveryRun& run, const StoredJournal& journal, const recovery::RecoveryReport& report);
+// Calls RecoveryRun::on_old_master for the recovery of a master.
+void report_old_master(const RecoveryRun& run, const StoredJournal& journal, const recovery::RecoveryReport& report);
 
 // Records the successor, and the lost and deposed members. The caller stores the commands with the end of the recovery.
 [[nodiscard]] std::vector<Command> record_outcome(Context& context, const Finding& finding, const RecoveryOrder& order,

@@ -194,7 +194,7 @@ ProbeGroup probe_replicas(Context& context, const Finding& finding) {
 }
 
 // The write term lists a replica before any probe shows it below the writer.
-ProbeGroup probe_moved_holders(Context& context, const Finding& finding) {
+ProbeGroup probe_moved_replicas(Context& context, const Finding& finding) {
   ProbeGroup probes(context, std::chrono::seconds(2));
   const auto view = context.view();
   const auto& record = view.record_of(finding.cluster.id);
@@ -299,7 +299,7 @@ asio::awaitable<RecoveryReport> carry_out(const FleetView& view, const FailureDe
 
 asio::awaitable<RecoveryReport> run_recovery(Context& context, Finding finding, RecoveryRun run) {
   const auto begun = std::chrono::system_clock::now();
-  const auto probes = probe_moved_holders(context, finding);
+  const auto probes = probe_moved_replicas(context, finding);
   co_await probes.wait();
   const auto view = context.view();
   const auto& judgements = context.monitor.judgements();
@@ -327,7 +327,7 @@ asio::awaitable<RecoveryReport> run_recovery(Context& context, Finding finding, 
   auto confirmations = context.monitor.detector().keep_confirmations(finding.key);
   options.on_promoted = [&](const RecoveryReport& report) {
     confirmations.reset();
-    tell_deposed(run, journal, report);
+    report_old_master(run, journal, report);
   };
   const auto witness = liveness_check_for(finding, run, context, options);
   recovery::Ports ports{journal, publication, hooks, *witness, &live->progress()};

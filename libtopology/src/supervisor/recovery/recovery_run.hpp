@@ -28,7 +28,7 @@ struct RecoveryRun {
   RecoveryOrder order{};
   std::shared_ptr<const UnfinishedRecovery> unfinished{};  // that another node began; null for a new one
   // Servers that must be fenced: at the promotion, and again when the claim has ended.
-  std::function<void(const std::vector<DeposedMaster>&)> on_deposed = [](const auto&) {};
+  std::function<void(const std::vector<DeposedMaster>&)> on_old_master = [](const auto&) {};
   // The claim has ended, and only hooks are left. Not called when the recovery is left unfinished.
   std::function<void(const recovery::RecoveryReport&)> on_claim_ended = [](const auto&) {};
   // Awaits a list of hooks that runs before the first change. May be empty.

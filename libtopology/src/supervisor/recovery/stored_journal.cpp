@@ -138,7 +138,7 @@ std::vector<DeposedMaster> StoredJournal::deposed(const RecoveryReport& report) 
   if (options_.kind != RecoveredKind::master) {
     return {};
   }
-  auto servers = deposed_by(options_.recovery, report.may_be_writable, options_.entries, options_.order);
+  auto servers = replaced_by(options_.recovery, report.may_be_writable, options_.entries, options_.order);
   for (auto& server : servers) {
     server.is_settled = is_settled(options_.last_steps, server);
   }

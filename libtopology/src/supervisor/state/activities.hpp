@@ -16,7 +16,7 @@ enum class MasterRole {
   none,
   promoted,        // it has been made writable, and the topology may still show it as a replica or as read-only
   old,             // another server has taken its place, or may have
-  old_unfenced,    // likewise, and it could be mistaken for the master; see DeposedMaster::rival_since
+  old_unfenced,    // likewise, and it could be mistaken for the master; see DeposedMaster::second_writer_since
   being_replaced,  // its recovery is running
 };
 

@@ -377,7 +377,7 @@ bool RecordKeeper::is_interrupted(const InstanceKey& replica) const {
 
 // A receiver is about to connect if an operation has just started it, its source has just returned, or a repair will
 // start it.
-std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server) const {
+std::vector<InstanceKey> RecordKeeper::possible_semi_sync_replicas(const InstanceKey& server) const {
   constexpr std::chrono::seconds time_to_connect{5};
   const auto view = context_.view();
   const auto* const source = view.find(server);
@@ -402,7 +402,7 @@ std::vector<InstanceKey> RecordKeeper::possible_ackers(const InstanceKey& server
       possible.push_back({node.observation->instance});
     }
   }
-  return recovery::choose_ackers(possible, *source->instance(), possible.size());
+  return recovery::choose_semi_sync_replicas(possible, *source->instance(), possible.size());
 }
 
 bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Clock::time_point time) const {
@@ -410,7 +410,7 @@ bool RecordKeeper::was_admitted_since(const InstanceKey& replica, operations::Cl
   return found != admitted_at_.end() && found->second >= time;
 }
 
-bool RecordKeeper::is_deposed(const InstanceKey& server) const {
+bool RecordKeeper::is_old_master(const InstanceKey& server) const {
   const auto& deposed = note_on(notes_, server).deposed;
   return deposed && !deposed->is_settled;
 }

@@ -55,8 +55,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   void begin_interruption(const ReplicaProcess& replica) override;
   void end_interruption(const InstanceKey& replica) override;
   [[nodiscard]] bool is_interrupted(const InstanceKey& replica) const override;
-  [[nodiscard]] std::vector<InstanceKey> possible_ackers(const InstanceKey& server) const override;
-  [[nodiscard]] bool is_deposed(const InstanceKey& server) const override;
+  [[nodiscard]] std::vector<InstanceKey> possible_semi_sync_replicas(const InstanceKey& server) const override;
+  [[nodiscard]] bool is_old_master(const InstanceKey& server) const override;
   [[nodiscard]] bool is_guarded(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
   [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& server) const override;
