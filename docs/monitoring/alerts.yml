@@ -92,7 +92,7 @@ groups:
           summary: "too many nodes of {{ $labels.job }} have a full disk: dead masters are not replaced"
 
       - alert: OrchestratorGroupMisconfigured
-        expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member|low-space|other-settings|login-refused|certificate-expiry"}) > 0
+        expr: max by (job, kind) (orchestrator_raft_findings{kind=~"forwarding|unlisted-voter|not-a-member|low-space|other-settings|login-refused"}) > 0
         for: 10m
         labels:
           severity: warning
@@ -302,6 +302,14 @@ groups:
           severity: warning
         annotations:
           summary: "the state's database of {{ $labels.instance }} needs {{ $value | humanizeDuration }}"
+
+      - alert: OrchestratorCredentialExpires
+        expr: orchestrator_credential_expires_soon > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the {{ $labels.kind }} {{ $labels.name }} of {{ $labels.instance }} expires soon, or has expired"
 
       - alert: OrchestratorOverloaded
         expr: orchestrator_poll_stretch > 1

@@ -90,6 +90,13 @@ void GroupOfServers::start(const std::vector<std::string>& launcher) {
 }
 
 std::size_t GroupOfServers::add(const Settings& settings) {
+  const auto number = add_stranger(settings);
+  const auto member = std::ranges::find_if(nodes_, [](const Node& node) { return node.server->running(); });
+  if (member != nodes_.end()) static_cast<void>(member->server->get("raft-add-peer/" + raft_address(number)));
+  return number;
+}
+
+std::size_t GroupOfServers::add_stranger(const Settings& settings) {
   std::vector<std::string> members;
   for (std::size_t number = 0; number < size(); ++number) {
     members.push_back(raft_address(number));

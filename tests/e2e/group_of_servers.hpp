@@ -26,8 +26,10 @@ class GroupOfServers {
   [[nodiscard]] std::uint16_t port(std::size_t number) const { return nodes_.at(number).server->port(); }
   [[nodiscard]] std::string raft_address(std::size_t number) const;
   [[nodiscard]] std::filesystem::path raft_directory(std::size_t number) const;
-  // One more that joins through any of the others; configured, not started.
+  // One more that joins through any of the others; configured, not started. A running member admits it.
   std::size_t add(const Settings& settings = {});
+  // The same, but no member is told.
+  std::size_t add_stranger(const Settings& settings = {});
   // The node answers at another address from its next start on.
   void move(std::size_t number);
   // The same for all, whose RaftNodes then lists the new addresses.

@@ -23,6 +23,7 @@ RunningServer::RunningServer(const Settings& settings, const sandbox::Site& site
       {"MySQLTopologyUser", quoted(sandbox::topology_account().name)},
       {"MySQLTopologyPassword", quoted(sandbox::topology_account().password)},
   };
+  if (site_.hosts != nullptr) settings_["AuthenticationMethod"] = quoted("none");  // the test calls from another host
   configure(settings);
 }
 

@@ -53,7 +53,7 @@ orchestrator_add_fuzz(server_version DEPENDS topology::core)
 
 orchestrator_add_fuzz(group_configuration DEPENDS consensus::core)
 
-orchestrator_add_fuzz(consul_answer DEPENDS kvstore::consul)
+orchestrator_add_fuzz(consul_answer DEPENDS kvstore::consul orchestrator::net)
 target_include_directories(fuzz_consul_answer PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
 
 if(ORCHESTRATOR_BUILD_APPS)

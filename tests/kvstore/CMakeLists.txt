@@ -17,7 +17,7 @@ orchestrator_add_test(kvstore_consul_unit_test LABELS unit
     consul_wire_test.cpp
   DEPENDS kvstore::consul)
 target_include_directories(kvstore_consul_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
-target_link_libraries(kvstore_consul_unit_test PRIVATE Boost::json)
+target_link_libraries(kvstore_consul_unit_test PRIVATE Boost::json orchestrator::net)
 
 orchestrator_add_test(kvstore_consul_test LABELS integration
   SOURCES

@@ -1,6 +1,6 @@
 // What is sent to Consul and what is made of its answers.
-#include "base64.hpp"
 #include "consul/wire.hpp"
+#include "net/base64.hpp"
 #include "show_result.hpp"
 
 using namespace kvstore;
@@ -15,12 +15,12 @@ TEST_CASE("base64 follows the test vectors of RFC 4648") {
                                                                                     {"fooba", "Zm9vYmE="},
                                                                                     {"foobar", "Zm9vYmFy"},
                                                                                     {"\xFF\xFE", "//4="}}) {
-    CHECK(base64_encode(bytes) == text);
-    CHECK(base64_decode(text) == bytes);
+    CHECK(net::base64_encode(bytes) == text);
+    CHECK(net::base64_decode(text) == bytes);
   }
   for (const std::string text : {"Zg", "Zg=", "Z===", "====", "Zh==", "Zm9=", "Zg==Zg==", "Zm 9", "Zm9v\n", "-_4="}) {
     INFO(text);
-    CHECK_FALSE(base64_decode(text));
+    CHECK_FALSE(net::base64_decode(text));
   }
 }
 

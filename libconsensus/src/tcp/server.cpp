@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "consensus/node.hpp"
 #include "net/as_result.hpp"
 #include "net/resolve.hpp"
 #include "tcp/address.hpp"
@@ -142,7 +141,8 @@ awaitable<Result<wire::Hello>> Server::meet(ChannelPtr channel) {
   auto hello = wire::decode_hello(frame->content);
   if (!hello) co_return hello.error();
   const bool hides = hub_->options.hides_incarnation && hello->to != hub_->self;
-  const NodeId shown = hides ? NodeId(std::string(member_name(hub_->self))) : hub_->self;
+  const std::string& id = hub_->self.name();  // "name/incarnation"
+  const NodeId shown(hides ? id.substr(0, id.rfind('/')) : id);
   const auto welcome = wire::answer(*hello, hub_->options.group, shown);
   if (!welcome) co_return welcome.error();
   if (hides && hello->purpose != wire::Purpose::requests) {

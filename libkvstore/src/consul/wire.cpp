@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <cstdint>
 
-#include "base64.hpp"
+#include "net/base64.hpp"
 
 namespace kvstore::consul {
 namespace {
@@ -29,7 +29,8 @@ void append_encoded(std::string& target, std::string_view text, std::string_view
 }
 
 json::object encode(const Put& write) {
-  json::object kv{{"Verb", write.expected ? "cas" : "set"}, {"Key", write.key}, {"Value", base64_encode(write.value)}};
+  json::object kv{
+      {"Verb", write.expected ? "cas" : "set"}, {"Key", write.key}, {"Value", net::base64_encode(write.value)}};
   if (write.expected) kv["Index"] = static_cast<std::uint64_t>(*write.expected);
   if (write.flags != 0) kv["Flags"] = write.flags;
   return kv;
@@ -72,7 +73,7 @@ std::optional<std::string> value_in(const json::object& item) {
   const json::value* value = item.if_contains("Value");
   if (value == nullptr || value->is_null()) return std::string();
   if (!value->is_string()) return std::nullopt;
-  return base64_decode(value->get_string());
+  return net::base64_decode(value->get_string());
 }
 
 Result<Entry> decode_entry(const json::value& value) {

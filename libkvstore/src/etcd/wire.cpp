@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <charconv>
 
-#include "base64.hpp"
+#include "net/base64.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::etcd {
@@ -20,12 +20,12 @@ std::string text_of(Version version) {
 }
 
 json::object one_key(std::string_view key) {
-  return {{"key", base64_encode(key)}};
+  return {{"key", net::base64_encode(key)}};
 }
 
 // All keys from `first` up to, without, `end`. Source: RangeRequest in etcd's API reference.
 json::object key_range(std::string_view first, std::string_view end) {
-  return {{"key", base64_encode(first)}, {"range_end", base64_encode(end)}};
+  return {{"key", net::base64_encode(first)}, {"range_end", net::base64_encode(end)}};
 }
 
 // '0' follows '/'.
@@ -104,8 +104,8 @@ Result<json::object> parse_object(std::string_view body) {
 Result<Entry> decode_entry(const json::value& value) {
   const json::object* item = value.if_object();
   if (item == nullptr) return unexpected("an entry is not an object");
-  auto key = base64_decode(text_in(*item, "key"));
-  auto text = base64_decode(text_in(*item, "value"));
+  auto key = net::base64_decode(text_in(*item, "key"));
+  auto text = net::base64_decode(text_in(*item, "value"));
   const Version version{number_in(*item, "mod_revision")};
   if (!key || key->empty() || !text || version == Version::absent) return unexpected("an entry is incomplete");
   return Entry{std::move(*key), std::move(*text), version};
@@ -185,7 +185,7 @@ std::string encode_transaction(const Transaction& transaction) {
     if (expected) conditions.emplace_back(condition(key, *expected));
     if (const auto* write = std::get_if<Put>(&operation)) {
       json::object put = one_key(key);
-      put["value"] = base64_encode(write->value);
+      put["value"] = net::base64_encode(write->value);
       writes.emplace_back(json::object{{"request_put", std::move(put)}});
     } else if (std::holds_alternative<Delete>(operation)) {
       writes.emplace_back(json::object{{"request_delete_range", one_key(key)}});

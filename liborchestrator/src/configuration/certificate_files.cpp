@@ -66,16 +66,24 @@ std::vector<std::optional<topology::mysql::Validity>> read_validities(const std:
 }
 
 // A chain ends with its first certificate. A bundle of authorities may keep old ones, and ends with its last.
-std::string describe_expiring(const std::vector<CertificateFile>& files, std::chrono::system_clock::time_point now) {
-  std::string text;
+Validities validities_of(const std::vector<CertificateFile>& files) {
+  Validities found;
   for (const auto& [key, file] : files) {
     std::optional<topology::mysql::Validity> decisive;
     for (const auto& each : read_validities(file)) {
       if (each && (!decisive || (each->until > decisive->until) == key.ends_with("CAFile"))) decisive = each;
     }
-    if (decisive && decisive->ends_soon(now)) {
+    if (decisive) found.emplace_back(key, *decisive);
+  }
+  return found;
+}
+
+std::string describe_expiring(const Validities& files, std::chrono::system_clock::time_point now) {
+  std::string text;
+  for (const auto& [key, validity] : files) {
+    if (validity.ends_soon(now)) {
       text += fmt::format("{}{} is not valid after {} UTC", text.empty() ? "" : "; ", key,
-                          topology::timestamp(decisive->until));
+                          topology::timestamp(validity.until));
     }
   }
   return text;

@@ -13,6 +13,7 @@
 
 #include "http/request_origin.hpp"
 #include "http/target.hpp"
+#include "net/base64.hpp"
 #include "orchestrator/text.hpp"
 #include "shared/http_encoding.hpp"
 
@@ -26,28 +27,13 @@ struct Credentials {
   std::string password;
 };
 
-std::optional<std::string> base64_decoded(std::string_view text) {
-  if (text.empty() || text.size() % 4 != 0) {
-    return std::nullopt;
-  }
-  std::string decoded(text.size() / 4 * 3, '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(decoded.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  if (size < 0) {
-    return std::nullopt;
-  }
-  const auto padding = text.ends_with("==") ? 2U : text.ends_with("=") ? 1U : 0U;
-  decoded.resize(static_cast<std::size_t>(size) - padding);
-  return decoded;
-}
-
 std::optional<Credentials> basic_credentials(const Request& request) {
   constexpr std::string_view scheme = "Basic ";
   const auto header = request.headers.find("Authorization");
   if (!header || header->size() <= scheme.size() || !equal_without_case(header->substr(0, scheme.size()), scheme)) {
     return std::nullopt;
   }
-  const auto decoded = base64_decoded(header->substr(scheme.size()));
+  const auto decoded = net::base64_decode(header->substr(scheme.size()));
   const auto colon = decoded ? decoded->find(':') : std::string::npos;
   if (colon == std::string::npos) {
     return std::nullopt;

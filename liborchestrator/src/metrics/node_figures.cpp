@@ -124,6 +124,22 @@ void add_health(std::vector<MetricFamily>& families, const std::vector<HealthFig
   }
 }
 
+void add_credentials(std::vector<MetricFamily>& families, const NodeFigures& node) {
+  std::vector<ClientMetric> times;
+  std::vector<ClientMetric> soon;
+  for (const auto& each : node.credentials) {
+    const auto time = static_cast<double>(each.expires_at.time_since_epoch().count());
+    times.push_back(sample({{"kind", each.kind}, {"name", each.name}}, time));
+    soon.push_back(sample({{"kind", each.kind}, {"name", each.name}}, figure(each.expires_soon)));
+  }
+  if (!times.empty()) {
+    families.push_back(gauge("orchestrator_credential_expiry_timestamp_seconds",
+                             "When a certificate or an API token expires.", times));
+    families.push_back(gauge("orchestrator_credential_expires_soon",
+                             "1 in the last 30 days, or the last quarter of a shorter lifetime.", soon));
+  }
+}
+
 void add_stores(std::vector<MetricFamily>& families, const NodeFigures& node) {
   std::vector<ClientMetric> in_sync;
   for (const auto& store : node.stores) {
@@ -173,6 +189,7 @@ std::vector<MetricFamily> families_of(const NodeFigures& node) {
   add_recoveries(families, node.recoveries);
   add_health(families, node.recoveries.health);
   add_stores(families, node);
+  add_credentials(families, node);
   families.push_back(gauge("orchestrator_discovery_active_probes", "Probes under way.", figure(node.probes_active)));
   families.push_back(gauge("orchestrator_discovery_queue_length", "Instances that wait for a place to be probed.",
                            figure(node.probes_waiting)));

@@ -54,6 +54,13 @@ struct StoreFigures {
   bool is_in_sync = false;
 };
 
+struct CredentialFigures {
+  std::string kind;
+  std::string name;
+  std::chrono::sys_seconds expires_at;
+  bool expires_soon = false;
+};
+
 struct NodeFigures {
   bool leads = false;  // and its services run
   bool is_healthy = true;
@@ -83,6 +90,7 @@ struct NodeFigures {
   std::vector<InstanceFigures> instances{};
   RecoveryFigures recoveries{};
   std::vector<StoreFigures> stores{};
+  std::vector<CredentialFigures> credentials{};
 };
 
 [[nodiscard]] std::vector<prometheus::MetricFamily> families_of(const NodeFigures& node);

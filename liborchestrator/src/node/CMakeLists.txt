@@ -13,7 +13,7 @@ add_library(orchestrator_node STATIC
   graphite_sender.cpp
   embedded_ports.cpp
   fitness.cpp
-  certificate_watch.cpp
+  credential_watch.cpp
   fitness_watch.cpp
   group_watch.cpp
   hook_examiner.cpp

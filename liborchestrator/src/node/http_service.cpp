@@ -57,7 +57,8 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
           executor_, [this] { return parts_.controller.leader_services(); }, parts.operators),
       problem_watch_(
           executor_, [this] { return parts_.controller.leader_services(); }, parts.configuration.hooks, parts.metrics),
-      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_, recovery_watch_, load_},
+      node_{parts.configuration, parts.group, parts.controller, parts.health, backend_,
+            recovery_watch_,     load_,       credentials_},
       graphite_(executor_, parts.configuration.graphite, parts.hostname,
                 [this] { return parts_.metrics.legacy_json(node_.figures()); }) {}
 
@@ -167,7 +168,7 @@ http::Result<void> HttpService::start() {
   recovery_watch_.start(services_);
   problem_watch_.start(services_);
   graphite_.start();
-  certificates_.start();
+  credentials_.start(services_);
   if (configuration.raft.enabled) {
     group_watch_.start();
     fitness_.start();
@@ -277,7 +278,7 @@ asio::awaitable<void> HttpService::stop() {
   group_watch_.stop();
   fitness_.stop();
   agreement_.stop();
-  certificates_.stop();
+  credentials_.stop();
   recovery_watch_.stop();
   problem_watch_.stop();
   graphite_.stop();

@@ -23,7 +23,7 @@
 #include "node/agreement_watch.hpp"
 #include "node/api_ports.hpp"
 #include "node/backend_watch.hpp"
-#include "node/certificate_watch.hpp"
+#include "node/credential_watch.hpp"
 #include "node/fitness_watch.hpp"
 #include "node/graphite_sender.hpp"
 #include "node/group_watch.hpp"
@@ -114,7 +114,7 @@ class HttpService {
   GroupWatch group_watch_;
   FitnessWatch fitness_;
   AgreementWatch agreement_;
-  CertificateWatch certificates_{executor_, parts_.configuration, parts_.health};
+  CredentialWatch credentials_{executor_, parts_.configuration, parts_.health};
   RecoveryWatch recovery_watch_;
   ProblemWatch problem_watch_;
   HookRunner copy_checks_{executor_};

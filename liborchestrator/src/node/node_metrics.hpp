@@ -6,6 +6,7 @@
 #include "group/group.hpp"
 #include "metrics/node_figures.hpp"
 #include "node/backend_watch.hpp"
+#include "node/credential_watch.hpp"
 #include "node/leadership_controller.hpp"
 #include "node/load.hpp"
 #include "node/node_health.hpp"
@@ -22,6 +23,7 @@ struct NodeMetrics {
   const BackendWatch& backend;
   const RecoveryWatch& recoveries;
   const Load& load;
+  const CredentialWatch& credentials;
 
   // Neither blocks.
   [[nodiscard]] NodeFigures figures() const;

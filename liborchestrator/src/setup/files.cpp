@@ -8,6 +8,7 @@
 #include <boost/json.hpp>
 
 #include "configuration/address.hpp"
+#include "configuration/certificate_files.hpp"
 #include "configuration/key.hpp"
 #include "setup/certificates.hpp"
 #include "shared/durable_file.hpp"
@@ -183,6 +184,16 @@ void add_file(FilesPlan& plan, const fs::path& path, std::function<std::string()
   }
 }
 
+void add_renewal(FilesPlan& plan, const fs::path& path, std::function<std::string()> issue) {
+  const auto dates = read_validities(path.string());
+  if (dates.empty() || !dates.front() || !dates.front()->ends_soon(std::chrono::system_clock::now())) return;
+  const auto write = [path, issue = std::move(issue)]() -> Result<void> {
+    const auto code = group::write_durably(path, issue());
+    return code ? failure("cannot write {}: {}", path.string(), code.message()) : Result<void>();
+  };
+  plan.steps.push_back({"renew " + path.lexically_normal().string(), write});
+}
+
 std::string without_passwords(json::object keys) {
   for (auto& [name, value] : keys) {
     value = name.ends_with("Password") ? "..." : value;
@@ -348,10 +359,12 @@ FilesPlan plan_files(const Cluster& cluster, const Options& options, const Enrol
       add_file(plan, directory / servers_authority_name, [file = options.ca_file] { return content_of(file); });
     }
     add_file(plan, directory / "node.key", new_private_key);
-    add_file(plan, directory / "node.pem", [output, directory, node] {
+    const auto issue = [output, directory, node] {
       return node_certificate(node.host, content_of(directory / "node.key"),
                               {content_of(output / "ca.key"), content_of(output / "ca.pem")});
-    });
+    };
+    add_file(plan, directory / "node.pem", issue);
+    add_renewal(plan, directory / "node.pem", issue);
   }
   add_file(plan, output / "client.env", [text = client_settings(options, accounts)] { return text; });
   return plan;

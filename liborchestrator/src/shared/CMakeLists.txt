@@ -9,4 +9,4 @@ add_library(orchestrator_shared STATIC
   text.cpp
   text_decoding.cpp)
 orchestrator_configure_part(orchestrator_shared)
-target_link_libraries(orchestrator_shared PUBLIC topology::core PRIVATE OpenSSL::Crypto)
+target_link_libraries(orchestrator_shared PUBLIC topology::core PRIVATE orchestrator::net OpenSSL::Crypto)

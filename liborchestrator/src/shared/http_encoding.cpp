@@ -1,7 +1,7 @@
 // The encodings in an HTTP request: of its target (RFC 3986) and of basic credentials (RFC 7617).
 #include "shared/http_encoding.hpp"
 
-#include <openssl/evp.h>
+#include "net/base64.hpp"
 
 namespace orchestrator {
 namespace {
@@ -63,11 +63,7 @@ std::optional<std::string> percent_decode(std::string_view text) {
 }
 
 std::string basic_authorization(std::string_view user, std::string_view password) {
-  const std::string text = std::string(user) + ":" + std::string(password);
-  std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');
-  const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  return "Basic " + encoded.substr(0, static_cast<std::size_t>(size));
+  return "Basic " + net::base64_encode(std::string(user) + ":" + std::string(password));
 }
 
 }  // namespace orchestrator

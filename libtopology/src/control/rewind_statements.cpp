@@ -2,11 +2,10 @@
 #include "control/rewind_statements.hpp"
 
 #include <algorithm>
-#include <boost/archive/iterators/base64_from_binary.hpp>
-#include <boost/archive/iterators/transform_width.hpp>
 
 #include "core/format.hpp"
 #include "core/gtid_list.hpp"
+#include "net/base64.hpp"
 
 namespace topology {
 namespace {
@@ -37,11 +36,7 @@ namespace topology::mysql {
 namespace {
 
 ControlStatement binlog_statement(const std::string& events, Purpose purpose) {
-  namespace iterators = boost::archive::iterators;
-  using Base64 = iterators::base64_from_binary<iterators::transform_width<const char*, 6, 8>>;
-  std::string text(Base64(events.data()), Base64(events.data() + events.size()));
-  text.append((4 - text.size() % 4) % 4, '=');
-  return {.text = "BINLOG '" + text + "'", .purpose = purpose, .shown = "BINLOG <events>"};
+  return {.text = "BINLOG '" + net::base64_encode(events) + "'", .purpose = purpose, .shown = "BINLOG <events>"};
 }
 
 std::string table_condition(std::string_view schema, std::string_view table) {

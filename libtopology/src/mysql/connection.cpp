@@ -475,8 +475,8 @@ void Session::Connection::attach_socket() {
 
 Error Session::Connection::lost(Ended how) const {
   if (how == Ended::too_large) {
-    return make_error(Errc::parse_error, options_.server.to_string() + ": the answer to a query is larger than " +
-                                             std::to_string(largest_answer_mebibytes) + " MiB");
+    return make_error(Errc::query_failed, options_.server.to_string() + ": the answer to a query is larger than " +
+                                              std::to_string(largest_answer_mebibytes) + " MiB");
   }
   const auto code = how == Ended::canceled ? Errc::canceled : Errc::timeout;
   return make_error(code, options_.server.to_string() + (how == Ended::canceled ? ": canceled" : ""));

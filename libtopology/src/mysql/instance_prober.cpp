@@ -147,9 +147,6 @@ class InstanceProber::State {
     if (!next_settings_) {
       return;
     }
-    if (!settings_->has_same_login(*next_settings_, key_)) {
-      demands_tls_ = false;
-    }
     session_.reset();  // the statements are made when connecting
     settings_ = std::exchange(next_settings_, nullptr);
   }

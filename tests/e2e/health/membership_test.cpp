@@ -53,7 +53,7 @@ TEST_CASE("a follower names a dead voter that RaftNodes no longer lists, and the
 TEST_CASE("a node with a group of its own joins by the advice of raft-add-peer") {
   e2e::GroupOfServers group(2);
   group.start();
-  const auto stray = group.add();
+  const auto stray = group.add_stranger();
   group[stray].configure({{"RaftJoin", "[]"}});
   group[stray].start();
   REQUIRE(eventually([&] { return group[stray].get("leader-check").status == 200; }));

@@ -208,6 +208,12 @@ TEST_CASE("setup adds clusters to a node and to the group that follows it, and t
   for (const auto& host : hosts) nodes += host + ":" + std::to_string(raft.port()) + ",";
   REQUIRE(user.setup({"--account", "guard", "--apply", "--nodes", nodes, "--install-dir", ".", "--data-dir", "."})
               .exit_status == 0);
+  const auto expire = "cd " + user.here + "/out/" + hosts[1] +
+                      " && openssl x509 -in node.pem -signkey node.key -days -1 -out expired && mv expired node.pem";
+  REQUIRE(e2e::run({{"/bin/sh", "-c", expire}, {}}).exit_status == 0);
+  CHECK_THAT(
+      user.setup({"--account", "guard", "--apply", "--nodes", nodes, "--install-dir", ".", "--data-dir", "."}).output,
+      Contains("renew ") && Contains(hosts[1] + "/node.pem") && !Contains(hosts[0] + "/node.pem"));
   const auto restore = e2e::program("orchestrator") + " -config orchestrator.conf.json restore ../../single.backup";
   REQUIRE(e2e::run({{"/bin/sh", "-c", "cd " + user.here + "/out/" + hosts[0] + " && " + restore}, {}}).exit_status ==
           0);

@@ -278,7 +278,9 @@ class ApiFixture {
   orchestrator::api::GroupStatus group =
       orchestrator::api::group_of_one("127.0.0.1:10008", "node1:10008", "http://node1:3000");
   orchestrator::http::AuthenticationPolicy authentication;
+  std::optional<uid_t> local_user = 0;  // who owns the caller's socket
   std::string trouble;
+  std::string restoration;
 
   Answer get(std::string_view target, orchestrator::http::Headers headers = {}) {
     const auto response = whole_answer(target, std::move(headers));
@@ -296,6 +298,7 @@ class ApiFixture {
     }
     orchestrator::http::Request request;
     request.method = method;
+    request.peer.user = local_user;
     request.path = std::move(parsed->path);
     request.query = std::move(parsed->query);
     request.headers = std::move(headers);
@@ -321,6 +324,7 @@ class ApiFixture {
         [this] { return now; },
         [this] { return std::make_shared<const orchestrator::api::ApiSettings>(settings); },
         [this] { return group; },
+        [this] { return restoration; },
         [this] { return trouble; },
         {},
         {},

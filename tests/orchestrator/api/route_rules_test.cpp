@@ -1,5 +1,8 @@
 // Walks the route table with every kind of caller.
+#include <unistd.h>
+
 #include <map>
+#include <set>
 #include <string>
 
 #include "api_fixture.hpp"
@@ -49,7 +52,7 @@ bool is_unauthorized(const Answer& answer) {
 
 }  // namespace
 
-TEST_CASE("every route that acts refuses browsers, HEAD, ReadOnly, and under StrictAuthorization anonymous callers") {
+TEST_CASE("every route that acts refuses browsers, HEAD, ReadOnly, and anonymous callers") {
   ApiFixture fixture;
   const auto router = fixture.router();
   for (const auto& route : router.routes()) {
@@ -65,12 +68,52 @@ TEST_CASE("every route that acts refuses browsers, HEAD, ReadOnly, and under Str
     CHECK(is_unauthorized(fixture.get(target)));
     fixture.authentication = {};
     fixture.authentication.method = web_server::AuthenticationMethod::token;
-    fixture.authentication.is_strict = true;
     CHECK(is_unauthorized(fixture.get(target)));
   }
   CHECK(fixture.operators.audit_lines().empty());
   CHECK(fixture.fleet.calls.empty());
   CHECK(fixture.recoveries.orders.empty());
+}
+
+TEST_CASE("by default no route acts for another host or user, and other hosts get only health checks") {
+  ApiFixture fixture;
+  fixture.authentication.method = web_server::AuthenticationMethod::local;
+  const auto router = fixture.router();
+  std::set<std::string> public_routes;
+  for (const auto& route : router.routes()) {
+    if (route.pattern.starts_with("/api/resolve/")) continue;  // it would open a connection
+    const auto target = sample_target(route.pattern);
+    CAPTURE(target);
+    fixture.local_user = ::geteuid() + 1;
+    CHECK(is_unauthorized(fixture.get(target)) == (route.least_role() > UserRole::viewer));
+    if (route.is_public) {
+      public_routes.insert(route.pattern.substr(0, route.pattern.find("/:")));
+      continue;
+    }
+    fixture.local_user = 0;
+    CHECK(fixture.get(target, header("X-Forwarded-For", "192.0.2.1")).status == 401);
+    fixture.local_user.reset();
+    CHECK(fixture.get(target).status == 401);
+    CHECK(fixture.get(target, header("Cookie", "access-token=a:b")).status == 401);
+    web_server::Headers forged;
+    web_server::vouch(forged, "", web_server::Standing::owner);
+    CHECK(fixture.get(target, forged).status == 503);
+  }
+  CHECK(public_routes == std::set<std::string>{"/api/_ping", "/api/health", "/api/lb-check", "/api/leader-check",
+                                               "/api/master-check", "/api/raft-health", "/api/replica-check",
+                                               "/api/routed-leader-check", "/api/status", "/web/access-token"});
+  CHECK(fixture.operators.audit_lines().empty());
+  CHECK(fixture.fleet.calls.empty());
+  CHECK(fixture.recoveries.orders.empty());
+}
+
+TEST_CASE("a token ends with a restore, which may have undone its revocation") {
+  ApiFixture fixture;
+  const auto earlier = new_token(fixture, "name=earlier&role=viewer");
+  CHECK(fixture.get("/api/clusters", earlier).status == 200);
+  fixture.restoration = "restored-group";
+  CHECK(fixture.get("/api/clusters", earlier).status == 401);
+  CHECK(fixture.get("/api/clusters", new_token(fixture, "name=later&role=viewer")).status == 200);
 }
 
 TEST_CASE("every route lets in exactly the roles that it declares") {

@@ -85,8 +85,8 @@ TEST_CASE("certificates are judged by their dates") {
   CHECK_THAT(certificate(file, -72h).message, Catch::Contains("not valid yet"));
   CHECK(certificate(directory.path() / "none", 0h).grade == Grade::bad);
   const std::vector<CertificateFile> files{{"SSLCertFile", file}};
-  CHECK(describe_expiring(files, std::chrono::system_clock::now()).empty());
-  CHECK_THAT(describe_expiring(files, std::chrono::system_clock::now() + 13h),
+  CHECK(describe_expiring(validities_of(files), std::chrono::system_clock::now()).empty());
+  CHECK_THAT(describe_expiring(validities_of(files), std::chrono::system_clock::now() + 13h),
              Catch::StartsWith("SSLCertFile is not valid after"));
 }
 

@@ -326,4 +326,11 @@ TEST_CASE("check-config knows every placeholder") {
   }
 }
 
+TEST_CASE("A configured secret that a hook prints is masked") {
+  Hooks hooks;
+  const auto report =
+      hooks.run({.name = "L", .commands = {"echo password=Orc-pass-$((0 + 1))"}, .secrets = {Secret("Orc-pass-1")}});
+  CHECK(report.results.at(0).output == "password=<redacted>\n");
+}
+
 }  // namespace orchestrator

@@ -9,6 +9,7 @@
 #include "http/authentication.hpp"
 #include "running_server.hpp"
 #include "skip.hpp"
+#include "wait_until.hpp"
 
 using Catch::Matchers::Contains;
 using Catch::Matchers::StartsWith;
@@ -165,6 +166,26 @@ TEST_CASE("an answer of many megabytes arrives whole") {
   CHECK(body_of(client.response()).size() == 20'000'000);
   client.send(get_a);
   CHECK(body_of(client.response()).size() == 20'000'000);
+}
+
+TEST_CASE("answers that clients do not read share a limit") {
+  ServerOptions options;
+  options.limits.pending_answer_bytes = 40U << 20U;
+  RunningServer server(options,
+                       [](orchestrator::http::Request) -> boost::asio::awaitable<orchestrator::http::Response> {
+                         co_return orchestrator::http::text_response(200, std::string(30U << 20U, 'x'));
+                       });
+  const auto status_of_next = [&] {
+    RawClient client(server.port());
+    client.send(get_a);
+    return status_of(client.response());
+  };
+  {
+    RawClient stalled(server.port());
+    stalled.send(get_a);
+    CHECK(support::wait_until([&] { return status_of_next().starts_with("HTTP/1.1 503"); }, std::chrono::seconds(20)));
+  }
+  CHECK(support::wait_until([&] { return status_of_next() == "HTTP/1.1 200 OK"; }, std::chrono::seconds(20)));
 }
 
 TEST_CASE("a handler that throws costs its own request") {

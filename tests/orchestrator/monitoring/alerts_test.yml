@@ -314,6 +314,26 @@ tests:
               instance: "a"
             exp_annotations:
               summary: "the state's database of a needs 1.99s"
+  - name: OrchestratorCredentialExpires
+    interval: 1m
+    input_series:
+      - series: 'orchestrator_credential_expires_soon{job="o",instance="a",kind="token",name="deploy"}'
+        values: '0 1x15'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrchestratorCredentialExpires
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OrchestratorCredentialExpires
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: "o"
+              instance: "a"
+              kind: "token"
+              name: "deploy"
+            exp_annotations:
+              summary: "the token deploy of a expires soon, or has expired"
   - name: OrchestratorOverloaded
     interval: 1m
     input_series:

@@ -127,6 +127,17 @@ TEST_CASE("a server without TLS is used without it, also if an authority is name
   CHECK(connect_error(loop, options).code == Errc::access_denied);
 }
 
+TEST_CASE("an answer of more than 64 MiB is refused by name") {
+  EventLoop loop;
+  const auto session = connected(loop);
+  const auto digits =
+      std::string("(SELECT 1 UNION SELECT 2 UNION SELECT 3 UNION SELECT 4 UNION SELECT 5 UNION SELECT 6)");
+  const auto answer = loop.run(
+      session->query("SELECT REPEAT('x', 1000000) FROM " + digits + " a, " + digits + " b, " + digits + " c", in(60s)));
+  REQUIRE_FALSE(answer);
+  CHECK(mentions(answer.error(), "larger than 64 MiB"));
+}
+
 TEST_CASE("a wrong password is reported with account and server, never with the password") {
   EventLoop loop;
   auto options = options_for(server(), {"root", "very wrong"});

@@ -550,9 +550,8 @@ TEST_CASE("Under wait, a semi-sync replica that a recovery could not use prevent
     world.lacks_privileges("db2");
     CHECK_THAT(summary(world.readiness()), Catch::Contains(severity + "missing-grants db2"));
   }
-  SECTION("for lack of a new connection") {
+  SECTION("for lack of a new connection, if the successor does not acknowledge") {
     world.refused_logins = {{.server = key("db2"), .error = "timed out", .is_silent = true, .has_held_session = true}};
-    CHECK_THAT(summary(world.readiness()), Catch::Contains("weakens login-refused db2"));
     world.fleet["db3"].semi_sync.replica_status = false;
     CHECK_THAT(summary(world.readiness()), Catch::Contains(severity + "login-refused db2"));
   }

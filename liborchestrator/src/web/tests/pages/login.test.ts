@@ -82,3 +82,18 @@ test('a browser that has logged in as readonly asks again for who wants to act',
   await page.getByRole('heading', { name: 'You are dba' }).waitFor();
   await page.close();
 }, 60_000);
+
+test('by default, a browser behind a proxy sees only the login until it has a token', async () => {
+  await orchestrator.start(sandbox, {});
+  const made = await fetch(orchestrator.url('/api/create-api-token?name=eve&role=viewer'));
+  const { Details: token } = (await made.json()) as { Details: string };
+  const page = await browser.newPage({ extraHTTPHeaders: { 'X-Forwarded-For': '192.0.2.1' } });
+  await page.goto(orchestrator.url('/web/clusters'));
+  await page.getByText('must log in').waitFor();
+  await expectAccessible(page, 'login of another host');
+  await page.getByLabel('Access token').fill(token);
+  await page.keyboard.press('Enter');
+  await page.getByRole('link', { name: 'Read-only' }).waitFor();
+  await page.getByText('Live', { exact: true }).waitFor();
+  await page.close();
+}, 120_000);

@@ -5,10 +5,12 @@
 #include <string>
 #include <string_view>
 
-namespace kvstore {
+#include "net/namespace.hpp"
+
+namespace orchestrator::net {
 
 [[nodiscard]] std::string base64_encode(std::string_view bytes);
 // Nothing if the text is not exactly what encoding gives.
 [[nodiscard]] std::optional<std::string> base64_decode(std::string_view text);
 
-}  // namespace kvstore
+}  // namespace orchestrator::net

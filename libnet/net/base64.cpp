@@ -1,9 +1,9 @@
 // Base64 by OpenSSL.
-#include "base64.hpp"
+#include "net/base64.hpp"
 
 #include <openssl/evp.h>
 
-namespace kvstore {
+namespace orchestrator::net {
 
 std::string base64_encode(std::string_view bytes) {
   std::string text((bytes.size() + 2) / 3 * 4, '\0');
@@ -23,4 +23,4 @@ std::optional<std::string> base64_decode(std::string_view text) {
   return base64_encode(bytes) == text ? std::optional(std::move(bytes)) : std::nullopt;
 }
 
-}  // namespace kvstore
+}  // namespace orchestrator::net
