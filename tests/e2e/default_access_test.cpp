@@ -5,9 +5,11 @@
 #include <chrono>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "catch.hpp"
 #include "group_of_servers.hpp"
+#include "sandbox/topology.hpp"
 #include "text.hpp"
 #include "wait_until.hpp"
 
@@ -93,6 +95,38 @@ TEST_CASE("a client behind a proxy needs a token, which also logs a browser in")
     CHECK_THAT(ask(node, "/api/disable-global-recoveries", cookie).body, Contains("needs the role operator"));
     CHECK(are_recoveries_enabled(node));
     CHECK(ask(node, "/api/enable-global-recoveries", bearer(admin)).status == 200);
+  }
+}
+
+TEST_CASE("only an operator sees the row in a replication error") {
+  const std::string format = GENERATE("ROW", "STATEMENT");
+  sandbox::Topology servers(sandbox::star(2));
+  servers[0].execute("CREATE DATABASE shop");
+  servers[0].execute("CREATE TABLE shop.cards (number VARCHAR(30) PRIMARY KEY)");
+  REQUIRE(support::wait_until(
+      [&] {
+        return servers[1].query("SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'cards'").scalar() ==
+               "1";
+      },
+      20s));
+  const std::string insert = R"(INSERT INTO shop.cards VALUES ('"card-4711'))";
+  auto replica = servers[1].connect(sandbox::root_account());
+  replica.execute("SET sql_log_bin = 0");
+  replica.execute(insert);
+  auto master = servers[0].connect(sandbox::root_account());
+  master.execute("SET binlog_format = " + format);
+  master.execute(insert);
+  RunningServer server;
+  server.start();
+  REQUIRE(server.discover(servers[0], 2));
+  REQUIRE(support::wait_until([&] { return contains(server.instance(servers[1]), "card-4711"); }, 20s));
+  const auto viewer = token_of(server, "watch", "viewer");
+  const auto key = servers[1].endpoint();
+  const auto path = key.substr(0, key.find(':')) + "/" + key.substr(key.find(':') + 1);
+  CHECK_THAT(ask(server, "/api/instance/" + path, bearer(viewer)).body, Contains(R"x(see the rest)\"",)x"));
+  for (const auto& route : std::vector<std::string>{"all-instances", "problems", "failover-readiness", "v3/problems",
+                                                    "replica-check/" + path}) {
+    CHECK_THAT(ask(server, "/api/" + route, bearer(viewer)).body, !Contains("card-4711"));
   }
 }
 

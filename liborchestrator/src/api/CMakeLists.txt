@@ -56,6 +56,7 @@ add_library(orchestrator_api STATIC
   reply_json.cpp
   request_values.cpp
   route_rules.cpp
+  row_values.cpp
   legacy/routes_access.cpp
   legacy/routes_acknowledgement.cpp
   legacy/routes_analysis.cpp

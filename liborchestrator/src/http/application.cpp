@@ -204,6 +204,9 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
       std::move(request), std::move(match->parameters), identity->user,    identity->may_change, identity->clusters,
       identity->session,  identity->is_anonymous,       identity->may_read};
   auto response = co_await call(route, std::move(context));
+  if (!identity->may_change) {
+    hooks_.for_reader(response);
+  }
   co_return response;
 }
 

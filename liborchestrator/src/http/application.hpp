@@ -63,6 +63,8 @@ struct ApplicationHooks {
   std::function<boost::asio::awaitable<std::optional<std::string>>(AccessClaim)> token_owner = nobodys_claim;
   // User, role and clusters of an API token; nothing when it is not valid. Throws only when cancelled.
   std::function<boost::asio::awaitable<std::optional<Identity>>(std::string)> api_token_holder = no_api_tokens;
+  // Changes an answer for a caller who may only read.
+  std::function<void(Response&)> for_reader = [](Response&) {};
   // False answers 503 with Retry-After instead of calling the route. Must not block or throw.
   std::function<bool(const Route&)> has_time_for = [](const Route&) { return true; };
   // Told of each request that was answered. Must not block or throw.

@@ -14,10 +14,9 @@ constexpr std::string_view how_to_identify =
     "orchestrator-client create-api-token. To admit everybody, as the Go program does, set "
     "\"AuthenticationMethod\": \"none\"";
 
-// Looking a token up costs a query. What anybody may change is still audited with a name.
-bool needs_identity(const Route& route, const Identity& identity) {
-  return (!identity.may_read && !route.is_public) || route.access == Access::authorized ||
-         route.access == Access::identified || route.effect == Effect::writes;
+// Looking a cookie up costs a query, which pages and health checks do without.
+bool needs_identity(const Route& route) {
+  return !route.is_public || route.access == Access::identified || route.effect == Effect::writes;
 }
 
 }  // namespace
@@ -159,7 +158,7 @@ std::optional<Response> Application::refusal_of_action(const Route& route, const
 // Nothing for an API token that is not valid.
 boost::asio::awaitable<std::optional<Identity>> Application::verified(const Route& route, Identity identity) {
   const bool has_token = !identity.api_token.empty();
-  if (!has_token && !(identity.claim && needs_identity(route, identity))) {
+  if (!has_token && !(identity.claim && needs_identity(route))) {
     co_return identity;
   }
   const bool allows_changes = authenticator_.policy().mutations == Mutations::allowed;

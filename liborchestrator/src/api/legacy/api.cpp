@@ -6,6 +6,7 @@
 #include "api/access_token.hpp"
 #include "api/api_token.hpp"
 #include "api/route_table.hpp"
+#include "api/row_values.hpp"
 
 namespace orchestrator::api {
 
@@ -80,6 +81,7 @@ http::ApplicationHooks make_hooks(const std::shared_ptr<const ApiServices>& serv
     response.status = trouble.status;
     return response;
   };
+  hooks.for_reader = hide_row_values;
   hooks.token_owner = [services](http::AccessClaim claim) { return token_owner(services, std::move(claim)); };
   hooks.api_token_holder = [services](std::string token) { return api_token_holder(*services, std::move(token)); };
   return hooks;
