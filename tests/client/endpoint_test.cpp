@@ -61,10 +61,10 @@ TEST_CASE("a URL's user information is used and its password never shown", "[cli
 
 TEST_CASE("a malformed URL is refused with its reason", "[client]") {
   CHECK(shown("ftp://orc:21") == "error: Invalid API URL 'ftp://orc:21': the scheme must be http or https");
-  CHECK(shown("http://") == "error: Invalid API URL 'http://': expected [http[s]://]host[:port][/path]");
-  CHECK(shown("http://orc:0") == "error: Invalid API URL 'http://orc:0': expected [http[s]://]host[:port][/path]");
-  CHECK(shown("http://or\r\nc") == "error: Invalid API URL 'http://or\r\nc': expected [http[s]://]host[:port][/path]");
-  CHECK(shown("http://orc/?a=b") == "error: Invalid API URL 'http://orc/?a=b': a query or fragment has no place here");
+  CHECK(shown("http://") == "error: Invalid API URL 'http://': it has no host");
+  CHECK(shown("http://orc:0") == "error: Invalid API URL 'http://orc:0': '0' is not a port from 1 to 65535");
+  CHECK(shown("http://or\r\nc") == "error: Invalid API URL 'http://or\r\nc': 'or\r\nc' is not the name of a host");
+  CHECK(shown("http://orc/?a=b") == "error: Invalid API URL 'http://orc/?a=b': it cannot have a query or a fragment");
 }
 
 TEST_CASE("commas and quotes around URLs are no part of them", "[client]") {
@@ -112,8 +112,4 @@ TEST_CASE("percent-encoding leaves nothing that could end a path segment", "[cli
   CHECK(orchestrator::percent_encode("a/b c?d#e%f&g=h+[i]") == "a%2Fb%20c%3Fd%23e%25f%26g%3Dh%2B%5Bi%5D");
   CHECK(orchestrator::percent_encode("\xC3\xA9\r\n") == "%C3%A9%0D%0A");
   CHECK(orchestrator::percent_encode_target("search?s=a%20b&c=d e\r\n") == "search?s=a%20b&c=d%20e%0D%0A");
-  CHECK(orchestrator::percent_decode("a%2Fb%c3") == "a/b\xC3");
-  CHECK(orchestrator::percent_decode("%") == std::nullopt);
-  CHECK(orchestrator::percent_decode("%4") == std::nullopt);
-  CHECK(orchestrator::percent_decode("%g0") == std::nullopt);
 }

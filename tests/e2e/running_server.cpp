@@ -2,6 +2,7 @@
 #include "running_server.hpp"
 
 #include <fstream>
+#include <set>
 #include <sstream>
 #include <stdexcept>
 
@@ -59,7 +60,7 @@ void RunningServer::start(const std::vector<std::string>& launcher) {
     if (site_.hosts != nullptr) visit.emplace(*site_.hosts, site_.number);
     process_.emplace(options);
   }
-  const auto serves = [&] { return process_->ended() || get("lb-check").status == 200; };
+  const auto serves = [&] { return process_->ended() || std::set{200, 401}.contains(get("lb-check").status); };
   if (!support::wait_until(serves, 20s, 5ms) || process_->ended()) {
     throw std::runtime_error("the server does not serve:\n" + log());
   }

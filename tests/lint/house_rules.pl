@@ -86,6 +86,18 @@ sub check_owners {
   }
 }
 
+# A value after an option or a command of the client may be pasted into a shell. The names in the commands of libkvstore
+# are DNS labels, and remedy.hpp is a builder itself.
+sub check_commands {
+  my ($text, $code) = @_;
+  return if substr($file, length $ARGV[-1]) =~ m{^/?(?:tests|examples|libkvstore)/|/remedy\.hpp$};
+  while ($text =~ /(?:[ "]--?[a-z][a-z-]*[ =]\/?|\borchestrator-client [a-z-]+ )(?:\{\d?\}|"\s*\+)/g) {
+    my $before = substr($code, 0, $-[0] + 1);
+    report(CoAwait::line_at($code, length $before), 'shell-value', 'a value in a command; use topology::shell_command()')
+      if $before =~ /"_*\z/ && $before !~ /\bshell_command\(\s*(?:"_*"\s*)*"_*\z/;
+  }
+}
+
 # The compiler does not notice an enumerator that its description lacks, and topology::enum_name() relies on the order.
 sub check_descriptions {
   my ($code) = @_;
@@ -112,6 +124,7 @@ sub check_file {
   check_awaits($code);
   check_defaults($code);
   check_owners($code);
+  check_commands($text, $code);
   check_descriptions($code);
   return $text;
 }

@@ -8,4 +8,5 @@ orchestrator_add_test(net_test LABELS unit
     resolve_test.cpp
     tasks_test.cpp
     tls_test.cpp
+    url_test.cpp
   DEPENDS orchestrator::net OpenSSL::SSL)

@@ -238,7 +238,7 @@ std::optional<CommandLine> command_of_flags(const Parsed& parsed) {
   if (parsed.command.empty()) {
     if (parsed.words.size() == 2 && parsed.words.front() == "help") {
       const auto is_it = [&](const CommandDescription& own) {
-        return own.name == parsed.words[1] || own.name == fmt::format("-c {}", parsed.words[1]);
+        return own.name == parsed.words[1] || (own.name.starts_with("-c ") && own.name.substr(3) == parsed.words[1]);
       };
       if (std::ranges::any_of(commands, is_it)) return HelpCommand{};
       return ClientCommand{config_file, parsed.words[1], {"-help"}};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/url.hpp"
 
 namespace kvstore::consul {
 namespace {
@@ -18,35 +19,6 @@ constexpr std::string_view index_header = "X-Consul-Index";
 
 bool is_printable_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > 0x20 && c < 0x7F; });
-}
-
-// Takes the path of a Unix socket off the address, if it names one; requests then name localhost.
-std::string settle_socket(ConsulOptions& options) {
-  constexpr std::string_view scheme = "unix://";
-  if (!options.address.starts_with(scheme) || options.address == scheme) return {};
-  return std::exchange(options.address, "localhost").substr(scheme.size());
-}
-
-// Takes the scheme off the address, if it has one.
-Result<void> settle_scheme(ConsulOptions& options) {
-  const std::size_t end = options.address.find("://");
-  if (end == std::string::npos) return {};
-  const std::string scheme = options.address.substr(0, end);
-  if (scheme != "http" && scheme != "https") {
-    return make_error(Errc::invalid_argument, "Consul address '" + options.address + "': the scheme is http or https");
-  }
-  options.scheme = scheme == "https" ? ConsulScheme::https : ConsulScheme::http;
-  options.address.erase(0, end + 3);
-  return {};
-}
-
-// Takes the path off the address, if it has one, without the slashes at its end.
-std::string settle_path(ConsulOptions& options) {
-  const std::size_t start = std::min(options.address.find('/'), options.address.size());
-  std::string path = options.address.substr(start);
-  options.address.erase(start);
-  while (path.ends_with('/')) path.pop_back();
-  return path;
 }
 
 std::string without(std::string text, const std::string& secret) {
@@ -63,14 +35,14 @@ std::string make_name(const net::HttpServer& server, const std::string& datacent
 }  // namespace
 
 Result<std::unique_ptr<Agent>> Agent::make(ConsulOptions options) {
-  std::string socket_path = settle_socket(options);
-  if (auto settled = settle_scheme(options); !settled) return settled.error();
-  std::string base_path = settle_path(options);
-  auto address = net::parse_host_port(options.address, {.default_port = default_port});
-  if (!address) {
-    return make_error(
-        Errc::invalid_argument,
-        "Consul address: '" + options.address + "' is not an address of the form host:port: " + address.error().reason);
+  std::string socket_path(net::socket_path_in(options.address));
+  auto url = net::parse_url(socket_path.empty() ? options.address : "localhost", net::UrlParts::path);
+  if (!url) {
+    return make_error(Errc::invalid_argument,
+                      "the Consul address is not of the form [http[s]://]host[:port][/path]: " + url.error().reason);
+  }
+  if (url->scheme != net::Url::Scheme::none) {
+    options.scheme = url->scheme == net::Url::Scheme::https ? ConsulScheme::https : ConsulScheme::http;
   }
   if (!is_printable_ascii(options.token)) {
     return make_error(Errc::invalid_argument, "the Consul token has a character that no token has");
@@ -80,12 +52,12 @@ Result<std::unique_ptr<Agent>> Agent::make(ConsulOptions options) {
   }
   const auto security =
       options.scheme == ConsulScheme::https ? http_client::Security::tls : http_client::Security::none;
-  auto server = http_client::make_server(std::move(*address), security, options.tls);
+  auto server = http_client::make_server(url->address(default_port), security, options.tls);
   if (!server) return server.error();
   server->socket_path = std::move(socket_path);
   http_client::ClientOptions client{std::move(*server), options.max_answer_bytes, options.max_idle_connections,
                                     options.max_calls};
-  return std::unique_ptr<Agent>(new Agent(std::move(options), std::move(base_path), std::move(client)));
+  return std::unique_ptr<Agent>(new Agent(std::move(options), std::move(url->path), std::move(client)));
 }
 
 Agent::Agent(ConsulOptions options, std::string base_path, http_client::ClientOptions client)

@@ -5,28 +5,12 @@
 #include <cstdint>
 
 #include "net/base64.hpp"
+#include "net/url.hpp"
 
 namespace kvstore::consul {
 namespace {
 
 namespace json = boost::json;
-
-bool is_unreserved(char c) {  // RFC 3986, section 2.3
-  const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  return letter || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' || c == '~';
-}
-
-void append_encoded(std::string& target, std::string_view text, std::string_view kept) {
-  constexpr std::string_view hex = "0123456789ABCDEF";
-  for (const char c : text) {
-    if (is_unreserved(c) || kept.find(c) != std::string_view::npos) {
-      target += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    target += {'%', hex[byte >> 4], hex[byte & 15]};
-  }
-}
 
 json::object encode(const Put& write) {
   json::object kv{
@@ -99,7 +83,7 @@ std::string refusal_text(const json::value& item) {
 
 std::string make_target(std::string_view path, const Query& query) {
   std::string target;
-  append_encoded(target, path, "/");
+  target += net::percent_encode(path, "/");
   char separator = '?';
   for (const auto& [name, value] : query) {
     target += separator;
@@ -107,7 +91,7 @@ std::string make_target(std::string_view path, const Query& query) {
     separator = '&';
     if (!value) continue;
     target += '=';
-    append_encoded(target, *value, "");
+    target += net::percent_encode(*value, "");
   }
   return target;
 }

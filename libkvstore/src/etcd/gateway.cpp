@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/url.hpp"
 
 namespace kvstore::etcd {
 namespace {
@@ -12,20 +13,16 @@ using boost::asio::awaitable;
 
 constexpr std::uint16_t default_port = 2379;
 
-Result<net::HttpServer> make_server(std::string endpoint, const TlsOptions& tls) {
-  const std::string given = endpoint;
-  const std::size_t scheme_end = endpoint.find("://");
-  const std::string scheme = scheme_end == std::string::npos ? "http" : endpoint.substr(0, scheme_end);
-  if (scheme_end != std::string::npos) endpoint.erase(0, scheme_end + 3);
-  if (endpoint.ends_with('/')) endpoint.pop_back();
-  auto address = net::parse_host_port(endpoint, {.default_port = default_port});
-  if (!address || (scheme != "http" && scheme != "https")) {
-    const std::string why = address ? "the scheme is http or https" : address.error().reason;
+Result<net::HttpServer> make_server(const std::string& endpoint, const TlsOptions& tls) {
+  const auto url = net::parse_url(endpoint);
+  if (!url) {
     return make_error(Errc::invalid_argument,
-                      "etcd endpoint '" + given + "' is not of the form [http[s]://]host[:port]: " + why);
+                      "etcd endpoint '" + net::without_login(endpoint) +
+                          "' is not of the form [http[s]://]host[:port]: " + url.error().reason);
   }
-  const auto security = scheme == "https" ? http_client::Security::tls : http_client::Security::none;
-  return http_client::make_server(std::move(*address), security, tls);
+  const auto security =
+      url->scheme == net::Url::Scheme::https ? http_client::Security::tls : http_client::Security::none;
+  return http_client::make_server(url->address(default_port), security, tls);
 }
 
 // Whether another member may do what this one did not. Every code but outcome_unknown says that nothing was written.

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/url.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::kubernetes {
@@ -67,17 +68,14 @@ std::string text_at(const json::value& object, std::string_view pointer) {
 }
 
 Result<std::unique_ptr<ApiClient>> ApiClient::make(const KubernetesOptions& options) {
-  std::string_view rest = options.address;
-  const bool is_plain = rest.starts_with("http://");
-  if (is_plain || rest.starts_with("https://")) rest.remove_prefix(rest.find("//") + 2);
-  if (rest.ends_with('/')) rest.remove_suffix(1);
-  auto address = net::parse_host_port(rest, {.default_port = static_cast<std::uint16_t>(is_plain ? 80 : 443)});
-  if (!address) {
-    return make_error(Errc::invalid_argument, "Kubernetes address '" + one_line(options.address) +
-                                                  "' is not [https://]host[:port]: " + address.error().reason);
+  const auto url = net::parse_url(options.address);
+  if (!url) {
+    return make_error(Errc::invalid_argument, "Kubernetes address '" + one_line(net::without_login(options.address)) +
+                                                  "' is not [https://]host[:port]: " + url.error().reason);
   }
+  const bool is_plain = url->scheme == net::Url::Scheme::http;
   const auto security = is_plain ? http_client::Security::none : http_client::Security::tls;
-  auto server = http_client::make_server(std::move(*address), security, options.tls);
+  auto server = http_client::make_server(url->address(is_plain ? 80 : 443), security, options.tls);
   if (!server) return server.error();
   return std::make_unique<ApiClient>(std::move(*server), is_plain ? "" : options.token_file);
 }

@@ -5,6 +5,7 @@
 
 #include "folder.hpp"
 #include "net/host_port.hpp"
+#include "net/url.hpp"
 #include "zookeeper/store.hpp"
 
 namespace kvstore {
@@ -32,7 +33,7 @@ Result<std::string> settle_servers(std::string_view given) {
 
 Result<std::shared_ptr<KvStore>> make_zookeeper_store(ZooKeeperOptions options) {
   const std::string given = options.servers;
-  if (given.find("://") != std::string::npos) {
+  if (net::has_scheme(given)) {
     return make_error(Errc::invalid_argument, "ZooKeeper servers '" + given +
                                                   "': an address has no scheme, and this client has no TLS; put a "
                                                   "tunnel such as stunnel before the servers");

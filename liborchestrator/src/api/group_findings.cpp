@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "topology/text.hpp"
+#include "topology/shell_command.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -102,10 +102,10 @@ class Examination {
   [[nodiscard]] bool is_silent(const MemberStatus& member) const { return group_.has_leader_view && !member.is_heard; }
 
   [[nodiscard]] std::string removal_of(const MemberStatus& member) const {
-    const auto api = group_.leader_uri.empty()
-                         ? ""
-                         : " -U " + topology::shell_word(group_.leader_uri + group_.leader_prefix + "/api");
-    return fmt::format("orchestrator-client raft-remove-peer {}{}", topology::shell_word(member.address), api);
+    const auto command = topology::shell_command("orchestrator-client raft-remove-peer {}", member.address);
+    return group_.leader_uri.empty()
+               ? command
+               : command + topology::shell_command(" -U {}", group_.leader_uri + group_.leader_prefix + "/api");
   }
 
   void count_voters() {

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/url.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -26,10 +28,8 @@ std::string to_text(const HostPort& address) {
 }
 
 bool is_advertised_url(std::string_view text) {
-  for (const std::string_view scheme : {"http://", "https://"}) {
-    if (text.starts_with(scheme)) return parse(text.substr(scheme.size()), {}).has_value();
-  }
-  return false;
+  const auto url = net::parse_url(text);
+  return url && url->scheme != net::Url::Scheme::none && url->port && !text.ends_with('/');
 }
 
 }  // namespace orchestrator

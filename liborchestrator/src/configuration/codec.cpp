@@ -7,7 +7,7 @@
 #include <cctype>
 
 #include "configuration/field.hpp"
-#include "shared/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator {
 namespace {
@@ -128,7 +128,7 @@ template <class E, std::size_t N>
 std::string read_spelling(const std::array<Spelling<E>, N>& spellings, const json::value& value, E& target) {
   if (value.is_string()) {
     for (const auto& spelling : spellings) {
-      if (!equal_without_case(spelling.text, std::string_view(value.get_string()))) continue;
+      if (!topology::equal_without_case(spelling.text, std::string_view(value.get_string()))) continue;
       target = spelling.value;
       return {};
     }

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/text.hpp"
-#include "shared/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator {
 namespace {
@@ -88,7 +88,7 @@ class OptionFile {
     if (line.starts_with('[')) {
       const auto close = line.find(']');
       if (close == std::string_view::npos) return report(Severity::error, {}, "expected [SECTION]");
-      const auto section = lower_case(trim(line.substr(1, close - 1)));
+      const auto section = topology::lower_case(trim(line.substr(1, close - 1)));
       in_client_ = section == "client" || section == "client-mariadb";
       return;
     }
@@ -97,7 +97,7 @@ class OptionFile {
 
   void read_option(std::string_view line) {
     const auto equals = line.find('=');
-    auto name = lower_case(trim(line.substr(0, equals)));
+    auto name = topology::lower_case(trim(line.substr(0, equals)));
     if (name.starts_with("loose-") || name.starts_with("loose_")) name.erase(0, name.find_first_of("-_") + 1);
     if (name != "user" && name != "password") return;
     if (equals == std::string_view::npos) return report(Severity::error, name, "has no value");

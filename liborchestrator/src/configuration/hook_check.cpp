@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "orchestrator/text.hpp"
-#include "shared/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator {
 namespace {
@@ -90,7 +90,7 @@ std::string similar_placeholder(const std::string& name) {
   std::istringstream names{std::string(placeholder_names)};
   for (std::string known; names >> known;) {
     if (known == name) return {};
-    if (similar.empty() && edit_distance(lower_case(name), lower_case(known)) <= 2) similar = known;
+    if (similar.empty() && edit_distance(topology::lower_case(name), topology::lower_case(known)) <= 2) similar = known;
   }
   return similar;
 }

@@ -6,7 +6,7 @@
 #include <unordered_map>
 
 #include "orchestrator/text.hpp"
-#include "shared/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator {
 namespace {
@@ -60,11 +60,11 @@ const Key* find_key(std::string_view name) {
   static const auto by_name = [] {
     std::unordered_map<std::string, const Key*> map;
     for (const Section& section : configuration_sections()) {
-      for (const Key& key : section.keys) map.emplace(lower_case(key.name), &key);
+      for (const Key& key : section.keys) map.emplace(topology::lower_case(key.name), &key);
     }
     return map;
   }();
-  const auto found = by_name.find(lower_case(name));
+  const auto found = by_name.find(topology::lower_case(name));
   return found == by_name.end() ? nullptr : found->second;
 }
 
@@ -73,20 +73,20 @@ std::span<const std::string_view> deprecated_keys() {
 }
 
 bool is_deprecated_key(std::string_view name) {
-  const auto wanted = lower_case(name);
+  const auto wanted = topology::lower_case(name);
   return std::any_of(deprecated.begin(), deprecated.end(),
-                     [&](std::string_view known) { return lower_case(known) == wanted; });
+                     [&](std::string_view known) { return topology::lower_case(known) == wanted; });
 }
 
 std::string_view nearest_key(std::string_view name) {
   constexpr std::size_t longest_name = 64;
   if (name.size() > longest_name) return {};
-  const auto wanted = lower_case(name);
+  const auto wanted = topology::lower_case(name);
   std::string_view nearest;
   std::size_t fewest = std::max<std::size_t>(2, name.size() / 3) + 1;
   for (const Section& section : configuration_sections()) {
     for (const Key& key : section.keys) {
-      const auto distance = edit_distance(wanted, lower_case(key.name));
+      const auto distance = edit_distance(wanted, topology::lower_case(key.name));
       if (distance >= fewest) continue;
       fewest = distance;
       nearest = key.name;

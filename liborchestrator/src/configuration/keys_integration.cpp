@@ -77,7 +77,8 @@ constexpr Key kv_keys[] = {
     Key{"ZkUser", kv<&KvSettings::zk_user>, "User for ZooKeeper's digest authentication."}.restart(),
     Key{"ZkPassword", kv<&KvSettings::zk_password>, "Password of that user."}.restart(),
     Key{"ZkAcl", kv<&KvSettings::zk_acl>,
-        "ACL of new znodes; the owner is ZkUser, and owner-writes lets everybody read."}
+        "ACL of new znodes; the owner is ZkUser, and owner-writes lets everybody read. With ZkUser, the default is "
+        "owner-writes."}
         .restart(),
     Key{"EtcdAddresses", kv<&KvSettings::etcd_addresses>,
         "Members of an etcd cluster, [http[s]://]host[:port]; masters are published there."}

@@ -12,7 +12,7 @@
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
 #include "orchestrator/text.hpp"
-#include "shared/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

@@ -14,6 +14,7 @@
 #include "configuration/address.hpp"
 #include "configuration/hook_keys.hpp"
 #include "configuration/key.hpp"
+#include "net/url.hpp"
 
 namespace orchestrator {
 namespace {
@@ -319,6 +320,7 @@ class Rules {
               fmt::format("has to be from 5 to 64; taken as {}", kv.consul_max_kvs_per_transaction));
     }
     check_zookeeper_address(kv.zk_address);
+    if (!given("ZkAcl") && !kv.zk_user.empty()) kv.zk_acl = ZooKeeperAcl::owner_writes;
     if (kv.zk_acl != ZooKeeperAcl::open && kv.zk_user.empty())
       error("ZkAcl", "needs an owner: set ZkUser and ZkPassword");
     for (const auto& address : kv.etcd_addresses) check_etcd_address(address);
@@ -419,23 +421,15 @@ class Rules {
   void check_consul_address() {
     auto& kv = values_.kv;
     auto& text = kv.consul_address;
-    const auto scheme_end = text.find("://");
-    const auto scheme = text.substr(0, scheme_end == std::string::npos ? 0 : scheme_end);
-    if (scheme == "unix" && text != "unix://") return;
-    const auto rest = scheme.empty() ? text : text.substr(scheme_end + 3);
-    const auto slash = std::min(rest.find('/'), rest.size());
-    const auto path = rest.substr(slash);
-    constexpr std::uint16_t consul_port = 8500;
-    const std::uint16_t port_of_url = scheme == "https" ? 443 : 80;
-    const auto address = parse_host_port(rest.substr(0, slash), scheme.empty() ? consul_port : port_of_url);
-    if (!text.empty() && (!address || !is_path(path) || (!scheme.empty() && scheme != "http" && scheme != "https"))) {
-      return error("ConsulAddress",
-                   fmt::format("expected host:port, or http[s]://host[:port][/path], got \"{}\"", text));
+    if (text.empty() || !net::socket_path_in(text).empty()) return;
+    const auto url = net::parse_url(text, net::UrlParts::path);
+    if (!url || !is_path(url->path)) {
+      return error("ConsulAddress", fmt::format("expected host:port, or http[s]://host[:port][/path], got \"{}\"",
+                                                net::without_login(text)));
     }
-    if (scheme == "https") kv.consul_scheme = ConsulScheme::https;
-    if (!scheme.empty()) text = to_text(*address) + path;
-    if (!text.empty() && kv.consul_scheme == ConsulScheme::https && kv.consul_ca_file.empty() &&
-        !kv.consul_skip_verify) {
+    if (url->scheme == net::Url::Scheme::https) kv.consul_scheme = ConsulScheme::https;
+    if (url->scheme != net::Url::Scheme::none) text = to_text(url->address(url->port_of_scheme())) + url->path;
+    if (kv.consul_scheme == ConsulScheme::https && kv.consul_ca_file.empty() && !kv.consul_skip_verify) {
       diagnostics_.push_back({Severity::info,
                               {},
                               "ConsulAddress",
@@ -448,7 +442,7 @@ class Rules {
 
   void check_zookeeper_address(std::string_view servers) {
     constexpr std::uint16_t zookeeper_port = 2181;
-    if (servers.find("://") != std::string_view::npos) {
+    if (net::has_scheme(servers)) {
       return error("ZkAddress",
                    "takes no scheme: ZooKeeper's C client has no TLS here; put a tunnel before the servers");
     }
@@ -461,16 +455,12 @@ class Rules {
   }
 
   void check_etcd_address(std::string_view address) {
-    constexpr std::uint16_t etcd_port = 2379;
     const auto& kv = values_.kv;
-    const bool is_tls = address.starts_with("https://");
-    if (!is_tls && !(kv.etcd_ca_file.empty() && kv.etcd_cert_file.empty())) {
+    const auto url = net::parse_url(address);
+    if (!url) {
+      error("EtcdAddresses", fmt::format("expected [http[s]://]host[:port], got \"{}\"", net::without_login(address)));
+    } else if (url->scheme != net::Url::Scheme::https && !(kv.etcd_ca_file.empty() && kv.etcd_cert_file.empty())) {
       warning("EtcdAddresses", fmt::format("\"{}\" is reached without TLS: write https:// before the host", address));
-    }
-    auto rest = is_tls || address.starts_with("http://") ? address.substr(address.find("//") + 2) : address;
-    while (rest.ends_with('/')) rest.remove_suffix(1);
-    if (!parse_host_port(std::string(rest), etcd_port)) {
-      error("EtcdAddresses", fmt::format("expected [http[s]://]host[:port], got \"{}\"", address));
     }
   }
 

@@ -11,22 +11,10 @@
 #include <system_error>
 #include <vector>
 
+#include "net/file_descriptor.hpp"
+
 namespace orchestrator {
 namespace {
-
-class Descriptor {
- public:
-  explicit Descriptor(int descriptor) : descriptor_(descriptor) {}
-  ~Descriptor() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  [[nodiscard]] int get() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
 
 TextFile failure(std::string reason) {
   return {ReadStatus::failed, {}, std::move(reason), false};
@@ -66,7 +54,7 @@ TextFile read_all(int descriptor, const ReadLimits& limits) {
 
 TextFile read_text_file(const std::filesystem::path& path, const ReadLimits& limits) {
   // Without O_NONBLOCK, opening a named pipe that nobody writes to would wait for ever.
-  const Descriptor descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
+  const net::FileDescriptor descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
   if (descriptor.get() < 0) {
     const bool missing = errno == ENOENT || errno == ENOTDIR;
     auto file = failure_of_errno("open");

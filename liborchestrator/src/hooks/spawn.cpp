@@ -15,26 +15,10 @@
 #include <system_error>
 #include <utility>
 
+#include "net/file_descriptor.hpp"
+
 namespace orchestrator {
 namespace {
-
-class Descriptor {
- public:
-  explicit Descriptor(int number = -1) : number_(number) {}
-  Descriptor(Descriptor&& other) noexcept : number_(other.release()) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
-    std::swap(number_, other.number_);
-    return *this;
-  }
-  ~Descriptor() {
-    if (number_ >= 0) ::close(number_);
-  }
-  [[nodiscard]] int get() const { return number_; }
-  int release() { return std::exchange(number_, -1); }
-
- private:
-  int number_;
-};
 
 std::string problem_of(std::string_view what, int error) {
   return std::string(what) + ": " + std::generic_category().message(error);
@@ -129,7 +113,7 @@ class CrashGuard {
   int start(pid_t group) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
-    const Descriptor input(ends[0]);
+    const net::FileDescriptor input(ends[0]);
     pipe_ = ends[1];
     std::vector<std::string> arguments{"/bin/sh", "-c", R"(read -r line; kill -s KILL -- "-$1")", "hook-guard",
                                        std::to_string(group)};
@@ -146,10 +130,10 @@ class CrashGuard {
 StartedCommand start_command(const ShellCommand& command) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return {.problem = problem_of("cannot make a pipe", errno)};
-  Descriptor output(ends[0]);
-  Descriptor written(ends[1]);
+  net::FileDescriptor output(ends[0]);
+  net::FileDescriptor written(ends[1]);
   // One of the first three would be overwritten in the new process before it is used.
-  Descriptor input(::fcntl(written.get(), F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
+  net::FileDescriptor input(::fcntl(written.get(), F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
   if (input.get() < 0) return {.problem = problem_of("cannot make a pipe", errno)};
   ::fcntl(output.get(), F_SETFL, O_NONBLOCK);
 
@@ -165,7 +149,7 @@ StartedCommand start_command(const ShellCommand& command) {
   if (error != 0) return {.problem = problem_of("cannot start " + command.shell, error)};
 
   // Not through glibc's header: that of 2.36 cannot be used from C++.
-  Descriptor exit_notice(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
+  net::FileDescriptor exit_notice(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   int cause = exit_notice.get() < 0 ? errno : 0;
   auto guard = cause == 0 && command.dies_with_server ? std::make_shared<CrashGuard>() : nullptr;
   cause = guard ? guard->start(pid) : cause;

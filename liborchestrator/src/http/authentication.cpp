@@ -14,8 +14,10 @@
 #include "http/request_origin.hpp"
 #include "http/target.hpp"
 #include "net/base64.hpp"
+#include "net/url.hpp"
 #include "orchestrator/text.hpp"
 #include "shared/http_encoding.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -30,7 +32,8 @@ struct Credentials {
 std::optional<Credentials> basic_credentials(const Request& request) {
   constexpr std::string_view scheme = "Basic ";
   const auto header = request.headers.find("Authorization");
-  if (!header || header->size() <= scheme.size() || !equal_without_case(header->substr(0, scheme.size()), scheme)) {
+  if (!header || header->size() <= scheme.size() ||
+      !topology::equal_without_case(header->substr(0, scheme.size()), scheme)) {
     return std::nullopt;
   }
   const auto decoded = net::base64_decode(header->substr(scheme.size()));
@@ -81,7 +84,7 @@ std::string api_token_of(const Request& request) {
   }
   constexpr std::string_view scheme = "Bearer ";
   const auto header = request.headers.find("Authorization").value_or("");
-  if (!equal_without_case(header.substr(0, scheme.size()), scheme)) {
+  if (!topology::equal_without_case(header.substr(0, scheme.size()), scheme)) {
     return {};
   }
   const auto token = trimmed(header.substr(scheme.size()));
@@ -134,7 +137,7 @@ bool user_in_groups(const std::string& user, const std::vector<std::string>& gro
 
 bool Authenticator::unit_is_valid(const Request& request) const {
   return policy_.unit_check == OrganizationalUnitCheck::off || has_valid_unit(request) ||
-         (!policy_.exempt_path.empty() && percent_decode(request.path) == policy_.exempt_path);
+         (!policy_.exempt_path.empty() && net::percent_decode(request.path) == policy_.exempt_path);
 }
 
 bool Authenticator::has_valid_unit(const Request& request) const {

@@ -10,6 +10,7 @@
 #include <cstddef>
 
 #include "orchestrator/text.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -21,7 +22,7 @@ constexpr std::size_t piece_bytes = 64 * 1024;  // about a millisecond of work
 // "q=0", "q=0.0" … mean "not this one".
 bool is_refused(std::string_view parameter) {
   parameter = trimmed(parameter);
-  return parameter.size() > 2 && equal_without_case(parameter.substr(0, 2), "q=") &&
+  return parameter.size() > 2 && topology::equal_without_case(parameter.substr(0, 2), "q=") &&
          parameter.find_first_not_of("0.", 2) == std::string_view::npos;
 }
 
@@ -71,7 +72,7 @@ bool accepts_gzip(const Headers& headers) {
       const auto semicolon = element.find(';');
       const auto coding = trimmed(element.substr(0, semicolon));
       const bool accepted = semicolon == std::string_view::npos || !is_refused(element.substr(semicolon + 1));
-      if (equal_without_case(coding, "gzip")) {
+      if (topology::equal_without_case(coding, "gzip")) {
         return accepted;
       }
       if (coding == "*") {

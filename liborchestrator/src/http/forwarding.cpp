@@ -9,6 +9,7 @@
 
 #include "http/request_origin.hpp"
 #include "orchestrator/text.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -19,7 +20,7 @@ constexpr std::array<std::string_view, 4> standing_names{"stranger", "local-user
 using Names = std::vector<std::string_view>;
 
 bool names(const Names& list, std::string_view name) {
-  return std::any_of(list.begin(), list.end(), [name](auto each) { return equal_without_case(each, name); });
+  return std::any_of(list.begin(), list.end(), [name](auto each) { return topology::equal_without_case(each, name); });
 }
 
 // Fields that are about one connection only, those that Connection names among them.

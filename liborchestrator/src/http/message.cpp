@@ -6,6 +6,7 @@
 
 #include "http/error.hpp"
 #include "orchestrator/text.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 
@@ -15,7 +16,7 @@ void Headers::add(std::string name, std::string value) {
 
 std::optional<std::string_view> Headers::find(std::string_view name) const noexcept {
   for (const auto& field : fields_) {
-    if (equal_without_case(field.name, name)) {
+    if (topology::equal_without_case(field.name, name)) {
       return field.value;
     }
   }
@@ -25,7 +26,7 @@ std::optional<std::string_view> Headers::find(std::string_view name) const noexc
 std::vector<std::string_view> Headers::find_all(std::string_view name) const {
   std::vector<std::string_view> values;
   for (const auto& field : fields_) {
-    if (equal_without_case(field.name, name)) {
+    if (topology::equal_without_case(field.name, name)) {
       values.push_back(field.value);
     }
   }

@@ -11,8 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "shared/ascii.hpp"
-
 namespace orchestrator::http {
 
 // Methods that a route may answer, and all others as one.
@@ -73,8 +71,6 @@ struct Response {
 
 // A text of one line, ended by a newline.
 [[nodiscard]] Response text_response(unsigned status, std::string_view text);
-
-using orchestrator::equal_without_case;
 
 // Without blanks and tabs at its ends.
 [[nodiscard]] std::string_view trimmed(std::string_view text);

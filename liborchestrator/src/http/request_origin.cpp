@@ -6,6 +6,7 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "http/forwarding.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 
@@ -42,7 +43,9 @@ bool is_allowed_host(std::string_view host, const std::vector<std::string>& name
   }
   boost::system::error_code is_no_address;
   boost::asio::ip::make_address(std::string(name), is_no_address);
-  const auto matches = [name](std::string_view allowed) { return equal_without_case(without_port(allowed), name); };
+  const auto matches = [name](std::string_view allowed) {
+    return topology::equal_without_case(without_port(allowed), name);
+  };
   return !is_no_address || matches("localhost") || std::ranges::any_of(names, matches);
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "http/target.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -86,7 +87,7 @@ std::optional<Request> request_of_head(const RequestHead& head, const Peer& peer
 
 // HTTP/1.0 knows no interim answers: RFC 9110, section 10.1.1.
 bool expects_continue(const RequestHead& head) {
-  return head.version() >= 11 && equal_without_case(head[beast_http::field::expect], "100-continue");
+  return head.version() >= 11 && topology::equal_without_case(head[beast_http::field::expect], "100-continue");
 }
 
 }  // namespace orchestrator::http

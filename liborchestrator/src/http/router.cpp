@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "http/target.hpp"
-#include "shared/http_encoding.hpp"
+#include "net/url.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -32,7 +32,7 @@ std::vector<std::string_view> segments(std::string_view path) {
 std::optional<std::vector<std::string>> decoded_segments(std::string_view path) {
   std::vector<std::string> parts;
   for (const auto segment : segments(path)) {
-    auto part = percent_decode(segment);
+    auto part = net::percent_decode(segment);
     if (!part) {
       return std::nullopt;
     }

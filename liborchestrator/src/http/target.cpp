@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/url.hpp"
 #include "orchestrator/text.hpp"
-#include "shared/http_encoding.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 std::optional<std::string> form_decoded(std::string_view text) {
   std::string blanks(text);
   std::replace(blanks.begin(), blanks.end(), '+', ' ');
-  return percent_decode(blanks);
+  return net::percent_decode(blanks);
 }
 
 Query parse_query(std::string_view text) {
@@ -32,7 +33,7 @@ Query parse_query(std::string_view text) {
 // The part of an absolute form that begins with the path.
 std::string_view without_authority(std::string_view text) {
   for (const std::string_view scheme : {"http://", "https://"}) {
-    if (text.size() > scheme.size() && equal_without_case(text.substr(0, scheme.size()), scheme)) {
+    if (text.size() > scheme.size() && topology::equal_without_case(text.substr(0, scheme.size()), scheme)) {
       const auto path = text.find_first_of("/?", scheme.size());
       return path == std::string_view::npos ? std::string_view("/") : text.substr(path);
     }
@@ -47,7 +48,7 @@ std::optional<Target> parse_target(std::string_view text) {
   text = text.substr(0, text.find('#'));
   const auto question = text.find('?');
   const auto path = text.substr(0, question);
-  if (!path.starts_with('/') || !percent_decode(path)) {
+  if (!path.starts_with('/') || !net::percent_decode(path)) {
     return std::nullopt;
   }
   Target target;

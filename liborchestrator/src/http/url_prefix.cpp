@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "topology/detail/ascii.hpp"
+
 namespace orchestrator::http {
 namespace {
 
@@ -23,7 +25,7 @@ std::optional<std::string> prefix_named_in(const LeaderAnswer& answer) {
 void move_location(Response& response, const std::string& from, const std::string& to) {
   Headers moved;
   for (const auto& [name, value] : response.headers.all()) {
-    const bool is_below = equal_without_case(name, "Location") && value.starts_with(from + "/");
+    const bool is_below = topology::equal_without_case(name, "Location") && value.starts_with(from + "/");
     moved.add(name, is_below ? to + value.substr(from.size()) : value);
   }
   response.headers = std::move(moved);

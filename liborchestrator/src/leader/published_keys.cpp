@@ -7,6 +7,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "topology/shell_command.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -58,8 +60,8 @@ std::vector<PublishedMaster> masters_of(const std::vector<ClusterKey>& keys, con
 }
 
 std::string forgotten_cluster_text(const std::string& key) {
-  return "its cluster has been forgotten, so it is not updated; discover the cluster, or run retire-kv-key --key " +
-         key;
+  return "its cluster has been forgotten, so it is not updated; discover the cluster, or run " +
+         topology::shell_command("orchestrator-client retire-kv-key --key {}", key);
 }
 
 void PublishedKeys::assign(Entry& entry, const Topology& topology, const topology::InstanceKey& master) {
@@ -171,7 +173,7 @@ std::string PublishedKeys::blocker(const Cluster& cluster, const Topology& topol
   return owner == topology.clusters().end()
              ? ""
              : "that key follows cluster " + owner->alias + ", from which it has split off; give it an alias, or run " +
-                   "retire-kv-key --key " + prefix_ + cluster.alias;
+                   topology::shell_command("orchestrator-client retire-kv-key --key {}", prefix_ + cluster.alias);
 }
 
 bool PublishedKeys::has(const KeyPlace& place, const std::string& alias) const {

@@ -7,6 +7,7 @@
 #include "leader/published_masters.hpp"
 #include "topology/remedy.hpp"
 #include "topology/server_identity.hpp"
+#include "topology/shell_command.hpp"
 
 namespace orchestrator {
 namespace {
@@ -66,14 +67,14 @@ RepairVerdict judge_repair(const StoreRepair& repair, const RepairProbes& probes
 std::string rival_text(const StoreRepair& repair, const std::string& prefix) {
   if (repair.is_former_key) {
     const auto key = prefix + repair.master.alias;
-    return "another writer has published " + repair.stored + " in the former key " + key +
-           "; it is left alone; run retire-kv-key --key " + topology::shell_word(key) +
+    return "another writer has published " + repair.stored + " in the former key " + key + "; it is left alone; run " +
+           topology::shell_command("orchestrator-client retire-kv-key --key {}", key) +
            ", or delete the key to have it written again";
   }
   const topology::InstanceKey master{repair.master.hostname, repair.master.port};
   return "another writer has published " + repair.stored + ", which may accept writes too; not replacing it with " +
-         master.to_string() + " until it is read-only, or until submit-masters-to-kv-stores" +
-         topology::client_argument(repair.master.alias, "instance") + " is run";
+         master.to_string() + " until it is read-only, or until you run " +
+         topology::client_command("submit-masters-to-kv-stores", repair.master.alias);
 }
 
 const topology::Cluster* rightful_cluster(const StoreRepair& repair, const topology::InstanceKey& rival,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "routing/command_target.hpp"
+#include "topology/shell_command.hpp"
 
 namespace orchestrator {
 namespace {
@@ -20,9 +21,11 @@ Report& entry_for(std::vector<Report>& stores, const StoreSet::Member& member, c
   if (entry.error.empty() && !report.error.empty()) {
     entry.error = report.error;
     if (!is_first) {
-      entry.error += "; to give up this former prefix, run retire-kv-key --key /" + member.place.prefix;
+      entry.error += "; to give up this former prefix, run " +
+                     topology::shell_command("orchestrator-client retire-kv-key --key {}", "/" + member.place.prefix);
     } else if (!member.datacenter.empty() && !member.reconciler->health().is_reachable) {
-      entry.error += "; if the data center is gone for good, run retire-kv-store --store " + member.datacenter;
+      entry.error += "; if the data center is gone for good, run " +
+                     topology::shell_command("orchestrator-client retire-kv-store --store {}", member.datacenter);
     }
   }
   if (report.last_error_at > entry.last_error_at) {
@@ -170,7 +173,7 @@ std::vector<api::PublishedEndpoint> endpoints_of(const StoreSet& stores, const P
 
 std::string unconfigured_store_text(const std::string& kind) {
   return kind + " has keys but is not configured on the leader, so they are not updated; configure it, or run " +
-         "retire-kv-store --store " + kind;
+         topology::shell_command("orchestrator-client retire-kv-store --store {}", kind);
 }
 
 }  // namespace orchestrator

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "orchestrator/user_name.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -50,14 +51,13 @@ bool is_own(const fs::path& directory, const std::string& own_file) {
 std::string problem_with_directory(const fs::path& directory, const std::string& own_file) {
   std::error_code code;
   const auto user = name_of_server_user();
-  const auto word = topology::shell_word(directory.string());
   const auto status = fs::status(directory, code);
   if (const auto remedy = read_only_remedy(directory); !remedy.empty()) {
     return fmt::format("{} is on a read-only file system; {}", directory.string(), remedy);
   }
   if (status.type() == fs::file_type::not_found) {
-    return fmt::format("the directory {} does not exist; to make it: install -d -m 0750 -o {} {}", directory.string(),
-                       user, word);
+    return fmt::format("the directory {} does not exist; to make it: {}", directory.string(),
+                       topology::shell_command("install -d -m 0750 -o {} {}", user, directory.string()));
   }
   if (fs::exists(status) && !fs::is_directory(status)) {
     return fmt::format("{} is no directory; name another one, or move it away", directory.string());
@@ -65,8 +65,9 @@ std::string problem_with_directory(const fs::path& directory, const std::string&
   if (is_writable(directory, W_OK | X_OK)) {
     return {};
   }
-  const auto remedy = is_own(directory, own_file) ? fmt::format("to fix it: chown {} {}", user, word)
-                                                  : "name one of its own, such as /var/lib/orchestrator";
+  const auto remedy = is_own(directory, own_file)
+                          ? "to fix it: " + topology::shell_command("chown {} {}", user, directory.string())
+                          : "name one of its own, such as /var/lib/orchestrator";
   return fmt::format("{} cannot write the directory {}; {}", name_of_this_user(), directory.string(), remedy);
 }
 
@@ -74,8 +75,8 @@ std::string problem_with_file(const fs::path& file) {
   if (::access(file.c_str(), F_OK) != 0 || is_writable(file, R_OK | W_OK)) {
     return {};
   }
-  return fmt::format("{} cannot read and write {}; to fix it: chown {} {}*", name_of_this_user(), file.string(),
-                     name_of_server_user(), topology::shell_word(file.string()));
+  return fmt::format("{} cannot read and write {}; to fix it: {}", name_of_this_user(), file.string(),
+                     topology::shell_command("chown {} {}*", name_of_server_user(), file.string()));
 }
 
 void add(Diagnostics& diagnostics, std::string_view key, std::string problem) {

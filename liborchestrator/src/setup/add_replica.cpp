@@ -10,6 +10,7 @@
 #include "setup/replica_preparation.hpp"
 #include "setup/work.hpp"
 #include "topology/remedy.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -176,9 +177,10 @@ class AddReplica final : public Plan::Work {
     auto done = cluster.scan(master_);
     if (done && !cluster.names_of(cluster.master().key).contains(master_)) {
       return failure(
-          "{0} replicates from {1}. If that server is outside the cluster, add --source {1}; otherwise the master has "
+          "{0} replicates from {1}. If that server is outside the cluster, add {2}; otherwise the master has "
           "changed, so try again",
-          master_.to_string(), cluster.master().key.to_string());
+          master_.to_string(), cluster.master().key.to_string(),
+          topology::shell_command("--source {}", cluster.master().key.to_string()));
     }
     return done;
   }

@@ -13,6 +13,7 @@
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/server_model.hpp"
 #include "topology/mysql/session.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -202,8 +203,9 @@ Result<void> Cluster::check_top_is_master(const topology::Topology& fleet, topol
     if (member.state == topology::supervisor::MemberStatus::State::diverged && writers.contains(member.key)) {
       return failure(
           "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
-          "the master, add --source {1}; otherwise run setup for {1}",
-          member.key.to_string(), master().key.to_string());
+          "the master, add {2}; otherwise run setup for {1}",
+          member.key.to_string(), master().key.to_string(),
+          topology::shell_command("--source {}", master().key.to_string()));
     }
   }
   return {};
@@ -226,9 +228,9 @@ Result<void> Cluster::check_unread(const InstanceKey& server) {
   }
   return failure(
       "cannot read {0}: {1}; the login must work on every server of the cluster, from this host. To leave it out, add "
-      "--ignore {2}",
+      "{2}",
       server.to_string(), login ? "it does not answer a probe" : login.error().message(),
-      topology::shell_word(server.to_string()));
+      topology::shell_command("--ignore {}", server.to_string()));
 }
 
 std::set<InstanceKey> Cluster::names_of(const InstanceKey& server) const {

@@ -7,6 +7,7 @@
 
 #include "configuration/loader.hpp"
 #include "orchestrator/text.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -28,8 +29,8 @@ Result<std::string> choose_alias(const Installation& installation, const Cluster
     if (wanted == known || wanted == Options().alias) {
       return known;
     }
-    return failure("orchestrator knows this cluster as {}; run setup with --alias{}{}", known,
-                   known.starts_with('-') ? "=" : " ", topology::shell_word(known));
+    return failure("orchestrator knows this cluster as {}; run setup with {}", known,
+                   topology::shell_command("--alias {}", known));
   }
   if (const auto& configured = installation.configuration;
       configured && !declares(*configured, cluster, wanted) &&

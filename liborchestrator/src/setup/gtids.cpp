@@ -3,6 +3,7 @@
 #include <array>
 
 #include "setup/plan.hpp"
+#include "topology/shell_command.hpp"
 
 namespace orchestrator::setup {
 namespace {
@@ -162,8 +163,9 @@ Result<Steps> plan_gtids(Cluster& cluster, const Options& options) {
     if (!cluster.readers().empty()) {
       return failure(
           "{0} reads a binary log and cannot be prepared; as a replica, it would stop at the first GTID. If it can "
-          "read GTIDs, add --ignore {0}",
-          cluster.readers().front().to_string());
+          "read GTIDs, add {1}",
+          cluster.readers().front().to_string(),
+          topology::shell_command("--ignore {}", cluster.readers().front().to_string()));
     }
     enforce_consistency(cluster, options, steps);
     enable_gtid_mode(cluster, steps);

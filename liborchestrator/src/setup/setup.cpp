@@ -11,6 +11,7 @@
 #include "topology/outside_source.hpp"
 #include "topology/remedy.hpp"
 #include "topology/rewind.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -124,31 +125,35 @@ std::string describe_option_files(const Cluster& cluster, const SettingsPlan& pl
 }
 
 std::string describe_next(const Options& options) {
+  using topology::shell_command;
   const auto file = [&](const std::filesystem::path& name) {
-    return topology::shell_word((options.output / name).lexically_normal().string());
+    return (options.output / name).lexically_normal().string();
   };
-  const std::string install = "install -m 0640 -g orchestrator ";
   constexpr std::string_view read_only_login =
       "For a read-only login, use this token as the password:\n  orchestrator-client create-api-token --name NAME "
       "--role viewer\n";
   if (options.nodes.empty()) {
+    const auto configuration = file("orchestrator.conf.json");
     return fmt::format(
-        "\nNext, start orchestrator:\n"
-        "  orchestrator -config {0} http\n"
-        "or, from the package:\n  {1}{0} /etc/ && systemctl restart orchestrator\n"
+        "\nNext, start orchestrator:\n  {}\nor, from the package:\n  {}\n"
         "and see the result:\n  orchestrator-client status\n"
         "On this host, root and the node's user can make changes, and other users can read. For a login in a browser:\n"
-        "  orchestrator-client access-token -owner NAME\n{2}",
-        file("orchestrator.conf.json"), install, read_only_login);
+        "  orchestrator-client access-token -owner NAME\n{}",
+        shell_command("orchestrator -config {} http", configuration),
+        shell_command("install -m 0640 -g orchestrator {} /etc/ && systemctl restart orchestrator", configuration),
+        read_only_login);
   }
   return fmt::format(
-      "\nKeep {0} in a safe place. Copy each node's directory to its host, and run there:\n"
-      "  {1}-D -t {2} ca.pem node.pem node.key{4}\n  {1}orchestrator.conf.json /etc/ && systemctl restart "
-      "orchestrator\n"
-      "Then see the result:\n  . {3} && orchestrator-client status\n{5}",
-      file("ca.key"), install, topology::shell_word(options.install_directory.string()),
-      topology::shell_word(std::filesystem::absolute(options.output / "client.env").lexically_normal().string()),
-      options.ca_file.empty() ? "" : fmt::format(" {}", servers_authority_name), read_only_login);
+      "\nKeep {} in a safe place. Copy each node's directory to its host, and run there:\n  {}{}\n"
+      "  install -m 0640 -g orchestrator orchestrator.conf.json /etc/ && systemctl restart orchestrator\n"
+      "Then see the result:\n  {}\n{}",
+      topology::shell_word(file("ca.key")),
+      shell_command("install -m 0640 -g orchestrator -D -t {} ca.pem node.pem node.key",
+                    options.install_directory.string()),
+      options.ca_file.empty() ? "" : fmt::format(" {}", servers_authority_name),
+      shell_command(". {} && orchestrator-client status",
+                    std::filesystem::absolute(file("client.env")).lexically_normal().string()),
+      read_only_login);
 }
 
 constexpr auto keeping_state =

@@ -6,10 +6,10 @@
 #include "control/events.hpp"
 #include "control/failover_settings.hpp"
 #include "control/lock_holders.hpp"
-#include "core/ascii.hpp"
 #include "core/format.hpp"
 #include "mysql/server_error.hpp"
 #include "mysql/without_throwing.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::mysql {

@@ -7,8 +7,8 @@
 #include <span>
 #include <string_view>
 
-#include "core/ascii.hpp"
 #include "core/outside_channels.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/mysql_gtid_set.hpp"
 
 namespace topology {

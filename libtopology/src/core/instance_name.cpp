@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace topology {
 namespace {

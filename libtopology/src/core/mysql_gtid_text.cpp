@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "core/ascii.hpp"
 #include "core/gtid_intervals.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/mysql_gtid_set.hpp"
 
 namespace topology {

@@ -5,7 +5,7 @@
 #include <string>
 #include <tuple>
 
-#include "core/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace topology {
 namespace {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <limits>
 
-#include "core/ascii.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace topology {
 namespace {

@@ -1,4 +1,5 @@
 // Single quotes keep everything but themselves.
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace topology {
@@ -13,6 +14,24 @@ std::string shell_word(std::string_view text) {
     word += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
   }
   return word + "'";
+}
+
+std::string fill_command(CommandPattern pattern, std::span<const std::string_view> values) {
+  std::string command;
+  for (const auto value : values) {
+    const auto at = pattern.text.find("{}");
+    const auto before = pattern.text.substr(0, at);
+    command += before;
+    const auto option = before.rfind("--");
+    const bool follows_long_option =
+        option != std::string_view::npos && option + 3 < before.size() && before.find(' ', option) == before.size() - 1;
+    if (follows_long_option && value.starts_with('-')) {
+      command.back() = '=';
+    }
+    command += shell_word(value);
+    pattern.text = pattern.text.substr(before.size() + 2);
+  }
+  return command.append(pattern.text);
 }
 
 }  // namespace topology

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/ascii.hpp"
 #include "mysql/server_text.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace topology::mysql {
 namespace {

@@ -7,6 +7,7 @@
 #include "core/format.hpp"
 #include "policy/obstacles.hpp"
 #include "topology/remedy.hpp"
+#include "topology/shell_command.hpp"
 
 namespace topology::supervisor {
 
@@ -104,8 +105,8 @@ ReadinessPoint missing_durability(const Instance& master, const SupervisorPolicy
   const auto& file = policy.configuration_file;
   return ReadinessPoint{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::undeclared, master.key,
                         "no Durability is declared: " + cost,
-                        format("orchestrator setup {}{} --apply", shell_word(master.key.to_string()),
-                               file.empty() ? "" : " --config " + shell_word(file))};
+                        shell_command("orchestrator setup {}", master.key.to_string()) +
+                            (file.empty() ? "" : shell_command(" --config {}", file)) + " --apply"};
 }
 
 std::optional<ReadinessPoint> missing_account(const Node& master, const std::vector<const Node*>& candidates,

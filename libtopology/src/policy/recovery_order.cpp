@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/format.hpp"
+#include "topology/shell_command.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -31,9 +32,9 @@ RecoveryStep order_remark(const Recovery& recovery, const RecoveryOrder& order) 
           .at = recovery.started_at,
           .name = std::string(order_step),
           .phase = "done",
-          .message = order.command + (candidate.empty() ? "" : " -d " + candidate) +
+          .message = order.command + (candidate.empty() ? "" : shell_command(" -d {}", candidate)) +
                      (order.accept_data_loss ? " --accept-data-loss" : "") + (order.force ? " --force" : "") +
-                     (order.allow.empty() ? "" : " --allow " + join(order.allow, ",")),
+                     (order.allow.empty() ? "" : shell_command(" --allow {}", join(order.allow, ","))),
           .record = boost::json::serialize(record)};
 }
 

@@ -6,11 +6,11 @@
 #include <cctype>
 #include <utility>
 
-#include "core/ascii.hpp"
 #include "core/format.hpp"
 #include "following.hpp"
 #include "recovery/doubt.hpp"
 #include "semi_sync_proof.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 

@@ -3,10 +3,10 @@
 #include <optional>
 #include <utility>
 
-#include "core/ascii.hpp"
 #include "core/outside_channels.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
+#include "topology/detail/ascii.hpp"
 #include "topology/instance.hpp"
 #include "transactions.hpp"
 

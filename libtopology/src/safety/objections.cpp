@@ -4,6 +4,7 @@
 
 #include "core/format.hpp"
 #include "safety/rules.hpp"
+#include "topology/shell_command.hpp"
 
 namespace topology::safety {
 
@@ -23,11 +24,11 @@ std::string options_against(Refusal refusal) {
     case OverriddenBy::none:
       break;
     case OverriddenBy::force:
-      return format("--allow {} or --force", row.name);
+      return shell_command("--allow {} or --force", row.name);
     case OverriddenBy::accept_data_loss:
       return "--accept-data-loss";
     case OverriddenBy::either:
-      return format("--allow {} or --accept-data-loss", row.name);
+      return shell_command("--allow {} or --accept-data-loss", row.name);
   }
   return {};
 }

@@ -1,4 +1,5 @@
 // Keys that were written once follow their cluster's master until they are retired.
+#include <filesystem>
 #include <string>
 
 #include "catch.hpp"
@@ -92,11 +93,31 @@ TEST_CASE_METHOD(PublishedCluster, "a data center that has had keys is reported 
   consul.kill();
   consul.restart();
   restart_with({});
-  CHECK(status_shows("run retire-kv-store --store dc2"));
+  CHECK(status_shows("run orchestrator-client retire-kv-store --store dc2"));
   CHECK_THAT(server.get("retire-kv-store?store=dc2").body, Contains("Retired"));
   restart_with({});
   CHECK(support::wait_until([&] { return server.client({"-c", "kv-status"}).exit_status == 0; }, 20s, 100ms));
 
   second.restart();
   CHECK(support::wait_until([&] { return value_in(second, "mysql/master/shop") == topology[0].endpoint(); }, 30s));
+}
+
+TEST_CASE_METHOD(PublishedCluster, "the remedy for a key with a hostile name can be pasted into a shell") {
+  settings.insert({"ClusterNameToAlias", R"({".*": "it's $(touch pasted); `touch pasted`"})"});
+  server.configure(settings);
+  server.start();
+  REQUIRE(server.discover(topology[0], 2));
+  REQUIRE(status_shows("`touch pasted`: " + topology[0].endpoint()));
+  for (const std::size_t number : {0U, 1U}) topology[number].kill();
+  REQUIRE(server.client({"forget-cluster", topology[0].endpoint()}).exit_status == 0);
+  REQUIRE(status_shows("retire-kv-key"));
+  const auto status = server.client({"kv-status"}).output;
+  const auto begin = status.find("orchestrator-client retire-kv-key");
+  REQUIRE(begin != std::string::npos);
+  const auto pasted = e2e::run(
+      {{"/bin/sh", "-c", "cd \"$0\" && " + status.substr(begin, status.find('\n', begin) - begin), server.directory()},
+       {{"ORCHESTRATOR_API", server.url()}, {"PATH", e2e::program("") + ":/usr/bin:/bin"}}});
+  INFO(status << pasted.errors);
+  CHECK(pasted.exit_status == 0);
+  CHECK_FALSE(std::filesystem::exists(server.directory() / "pasted"));
 }

@@ -151,7 +151,7 @@ TEST_CASE("A Consul agent is named by its address or by a URL") {
   for (const auto& [text, address, scheme] : {
            Case{R"({"ConsulAddress": "h:8501"})", "h:8501", ConsulScheme::http},
            Case{R"({"ConsulAddress": "http://h:8501"})", "h:8501", ConsulScheme::http},
-           Case{R"({"ConsulAddress": "http://h/", "ConsulScheme": "https"})", "h:80/", ConsulScheme::https},
+           Case{R"({"ConsulAddress": "http://h/", "ConsulScheme": "https"})", "h:80", ConsulScheme::https},
            Case{R"({"ConsulAddress": "https://h/consul"})", "h:443/consul", ConsulScheme::https},
            Case{R"({"ConsulAddress": "https://[::1]:8501"})", "[::1]:8501", ConsulScheme::https},
            Case{R"({"ConsulAddress": "h:8500/consul"})", "h:8500/consul", ConsulScheme::http},

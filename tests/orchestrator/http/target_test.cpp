@@ -44,7 +44,3 @@ TEST_CASE("a malformed pair in a query costs only itself") {
   CHECK(target->query.count("a") == 0);
   CHECK(target->query.at("b") == "1");
 }
-
-TEST_CASE("percent codes of either case are decoded") {
-  CHECK(orchestrator::percent_decode("%2f%2F%c3%BC") == "//\xc3\xbc");
-}

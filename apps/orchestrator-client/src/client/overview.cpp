@@ -94,7 +94,7 @@ struct Screen {
     for (const auto& server : cluster.members) rows.push_back(row_of(server));
     for (const auto& guest : cluster.guests) {
       rows.push_back({key_text(guest.key), guest.is_standby ? "standby" : "guest", key_text(guest.source),
-                      shown_lag(guest.lag), "off", guest.is_replicating ? "ok" : "broken"});
+                      shown_lag(guest.lag), "-", guest.is_replicating ? "ok" : "broken"});
     }
     if (rows.size() > 1) text += "\n" + aligned(rows);
     text += cluster.origins.empty() ? "" : "\n";

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/json_access.hpp"
+#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::client {
@@ -71,7 +72,9 @@ std::string lines_of(const RecoverySummary& recovery, CauseAs cause) {
   if (!recovery.rescued_transactions.empty()) {
     lines += "  rescued from the master's binary logs: " + escaped(recovery.rescued_transactions) + "\n";
   }
-  return lines + "  steps: orchestrator-client audit-recovery-steps " + escaped(recovery.uid) + "\n";
+  return lines +
+         "  steps: " + escaped(topology::shell_command("orchestrator-client audit-recovery-steps {}", recovery.uid)) +
+         "\n";
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "api/envelope.hpp"
 #include "http/problem.hpp"
 #include "shared/json_writer.hpp"
+#include "topology/detail/ascii.hpp"
 
 namespace orchestrator::web {
 
@@ -20,7 +21,7 @@ std::optional<http::Response> refusal_of_action(const http::Request& request) {
     return http::problem(403, "Pages of other sites may change nothing here");
   }
   const auto type = request.headers.find("Content-Type").value_or("");
-  if (!http::equal_without_case(type.substr(0, type.find(';')), "application/json")) {
+  if (!topology::equal_without_case(type.substr(0, type.find(';')), "application/json")) {
     return http::problem(415, "Send a JSON object with Content-Type: application/json");
   }
   return std::nullopt;

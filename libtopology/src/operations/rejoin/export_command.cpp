@@ -3,7 +3,7 @@
 #include "operations/rejoin/export_command.hpp"
 
 #include "recovery/transactions.hpp"
-#include "topology/text.hpp"
+#include "topology/shell_command.hpp"
 
 namespace topology::operations {
 TransactionSet shared_transactions(const ServerState& server, const ServerState& master) {
@@ -47,11 +47,14 @@ boost::asio::awaitable<std::string> export_advice(Server& server, const Server& 
     co_return std::string();
   }
   const bool is_mariadb = server.state.version.is_mariadb();
-  const std::string selection = is_mariadb ? " --start-position=" : " --exclude-gtids=";
-  co_return format(
-      ". To export them, run: {} -R -h {} -P {} -u USER -p{} -vv --base64-output=DECODE-ROWS --to-last-log {}",
-      is_mariadb ? "mariadb-binlog" : "mysqlbinlog", shell_word(server.key().hostname), server.key().port,
-      shared.empty() ? "" : selection + shell_word(shared.to_string()), shell_word(first.file));
+  auto command = shell_command("{} -R -h {} -P {} -u USER -p", is_mariadb ? "mariadb-binlog" : "mysqlbinlog",
+                               server.key().hostname, std::to_string(server.key().port));
+  if (!shared.empty()) {
+    command += is_mariadb ? shell_command(" --start-position={}", shared.to_string())
+                          : shell_command(" --exclude-gtids={}", shared.to_string());
+  }
+  command += shell_command(" -vv --base64-output=DECODE-ROWS --to-last-log {}", first.file);
+  co_return ". To export them, run: " + command;
 }
 
 }  // namespace topology::operations
