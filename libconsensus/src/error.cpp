@@ -45,6 +45,8 @@ class Category final : public std::error_category {
         return "state machine failed";
       case Errc::stopped:
         return "stopped";
+      case Errc::answer_forgotten:
+        return "applied, but the answer is no longer known";
     }
     return "unknown error " + std::to_string(value);
   }

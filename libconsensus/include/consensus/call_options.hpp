@@ -15,9 +15,9 @@ namespace consensus {
 
 struct ProposeOptions {
   TimePoint deadline = TimePoint::max();
-  // A command with a key that was applied before is not applied again; the answer of the first time is given if it is
-  // still remembered (the newest 65,536 keys are; answers only since the node started). Makes repeating after
-  // Errc::outcome_unknown safe.
+  // Makes it safe to repeat a command after Errc::outcome_unknown: a command with one of the last 65,536 keys is not
+  // applied again, and gets the first answer. That is Errc::answer_forgotten if the answer was longer than 1 KiB, or if
+  // the leader has since restarted or restored a snapshot.
   std::string idempotency_key{};
   // A node that does not lead hands the command to the leader, and waits for one, within the deadline, if there is
   // none.

@@ -27,6 +27,7 @@ enum class Errc {
   incompatible,          // the peer speaks another protocol version, belongs to another group or is another incarnation
   state_machine_failed,  // the embedder's state machine refused an entry or a snapshot
   stopped,               // the node was stopped
+  answer_forgotten,      // the command has been applied, but its answer is no longer known
 };
 
 const std::error_category& error_category() noexcept;

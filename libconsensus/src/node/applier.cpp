@@ -60,7 +60,7 @@ Result<void> Applier::remember(std::span<const Entry> entries) {
     if (entry.kind != EntryKind::command) continue;
     Result<Envelope> envelope = open_envelope(entry.payload.view());
     if (!envelope) return envelope.error();
-    if (!envelope->key.empty()) keys_.remember(std::string(envelope->key), entry.index, {});
+    if (!envelope->key.empty()) keys_.remember(std::string(envelope->key), entry.index, std::nullopt);
   }
   return {};
 }

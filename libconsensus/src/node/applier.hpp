@@ -17,7 +17,7 @@ class Applier {
  public:
   struct Answer {
     Index index;
-    std::string text;
+    std::optional<std::string> text;  // none for a repeated command whose answer is forgotten
   };
 
   explicit Applier(StateMachine& state_machine) : state_machine_(&state_machine) {}

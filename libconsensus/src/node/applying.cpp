@@ -99,10 +99,17 @@ void Node::Running::answer_waiting(Index through, const std::vector<Applier::Ans
     const std::optional<Waiting> waiting = release(request);
     if (!waiting) continue;
     while (answer != answers.end() && answer->index < index) ++answer;
-    Applied applied{index, {}};
-    if (waiting->changes_state && answer != answers.end() && answer->index == index) applied.answer = answer->text;
-    waiting->done.give(std::move(applied));
+    const bool is_known = answer != answers.end() && answer->index == index;
+    waiting->done.give(outcome_of(*waiting, index, is_known ? answer->text : std::nullopt));
   }
+}
+
+// Only a proposal has an answer. It is lost if a snapshot has brought the command's effect.
+Result<Applied> Node::Running::outcome_of(const Waiting& waiting, Index index,
+                                          std::optional<std::string> answer) const {
+  if (!waiting.changes_state || !waiting.until_applied) return Applied{index, {}};
+  if (!answer) return make_error(Errc::answer_forgotten, options_.name);
+  return Applied{index, std::move(*answer)};
 }
 
 boost::asio::awaitable<void> Node::Running::restore(RestoreItem item) {

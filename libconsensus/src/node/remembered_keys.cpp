@@ -13,8 +13,8 @@ std::optional<RememberedKeys::Found> RememberedKeys::find(const std::string& key
   return at->second;
 }
 
-void RememberedKeys::remember(std::string key, Index index, std::string answer) {
-  if (answer.size() > max_answer_bytes) answer.clear();
+void RememberedKeys::remember(std::string key, Index index, std::optional<std::string> answer) {
+  if (answer && answer->size() > max_answer_bytes) answer.reset();
   const bool added = found_.try_emplace(key, Found{index, std::move(answer)}).second;
   if (!added) return;
   order_.push_back(std::move(key));
@@ -39,7 +39,7 @@ Result<RememberedKeys> RememberedKeys::from_bytes(std::string_view bytes) {
   for (std::uint64_t left = reader.count(2); left > 0; --left) {
     std::string key(reader.text());
     const Index index(reader.number());
-    keys.remember(std::move(key), index, {});
+    keys.remember(std::move(key), index, std::nullopt);
   }
   if (!reader.finished()) return make_error(Errc::malformed, "idempotency keys of a snapshot");
   return keys;

@@ -22,12 +22,12 @@ class RememberedKeys {
 
   struct Found {
     Index index;
-    std::string answer;
+    std::optional<std::string> answer;
   };
 
   [[nodiscard]] std::optional<Found> find(const std::string& key) const;
   // Forgets the oldest one when there are too many. A key that is there stays as it is.
-  void remember(std::string key, Index index, std::string answer);
+  void remember(std::string key, Index index, std::optional<std::string> answer);
 
   // Without the answers. Errors: Errc::malformed.
   [[nodiscard]] std::string to_bytes() const;

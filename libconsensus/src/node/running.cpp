@@ -127,7 +127,7 @@ void Node::Running::complete(Completion completion) {
   }
   const std::optional<Waiting> waiting = release(completion.request);
   if (completion.result) {
-    waiting->done.give(Applied{*completion.result, {}});
+    waiting->done.give(outcome_of(*waiting, *completion.result, std::nullopt));
   } else {
     waiting->done.give(completion.result.error());
   }

@@ -149,6 +149,8 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   void replace_snapshot(const Error& unreadable);
   bool drop_until_restore();
   void finish_applied(Index through, const std::vector<Applier::Answer>& answers);
+  [[nodiscard]] Result<Applied> outcome_of(const Waiting& waiting, Index index,
+                                           std::optional<std::string> answer) const;
   void answer_waiting(Index through, const std::vector<Applier::Answer>& answers);
 
   // provisioning.cpp

@@ -29,6 +29,7 @@ awaitable<Result<std::string>> propose(NodeWorld& world, Process& process, Ask a
                        ? world.layers.propose(process.node, std::move(ask.request.bytes), std::move(options))
                        : process.node.propose(std::move(ask.request.bytes), std::move(options));
   Result<Applied> applied = co_await std::move(proposing);
+  if (!applied && applied.error().code == Errc::answer_forgotten) co_return std::string();  // see Subject::returned()
   if (!applied) co_return applied.error();
   co_return std::move(applied->answer);
 }

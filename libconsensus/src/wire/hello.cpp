@@ -103,7 +103,8 @@ Error decode_error(std::string_view content) {
   const std::uint64_t code = in.number();
   std::string context(in.text());
   if (!in.ok()) return make_error(Errc::malformed, "an error sent by a peer");
-  if (code < static_cast<std::uint64_t>(Errc::invalid_argument) || code > static_cast<std::uint64_t>(Errc::stopped)) {
+  if (code < static_cast<std::uint64_t>(Errc::invalid_argument) ||
+      code > static_cast<std::uint64_t>(Errc::answer_forgotten)) {
     return make_error(Errc::incompatible, "unknown error " + std::to_string(code) + " of a peer: " + context);
   }
   return make_error(static_cast<Errc>(code), std::move(context));

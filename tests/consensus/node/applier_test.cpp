@@ -49,7 +49,7 @@ class Log {
 
 std::vector<std::string> texts(const Result<std::vector<Applier::Answer>>& answers) {
   std::vector<std::string> result;
-  for (const Applier::Answer& answer : answers.value()) result.push_back(answer.text);
+  for (const Applier::Answer& answer : answers.value()) result.push_back(answer.text.value_or("forgotten"));
   return result;
 }
 
@@ -84,8 +84,17 @@ TEST_CASE("keys of entries that had been applied before the start are known") {
   const std::vector<Entry> before{log.command("k", "a")};
   REQUIRE(applier.remember(before));
   applier.start_at(before.back().position(), {}, RememberedKeys(applier.keys()));
-  REQUIRE(applier.apply(std::vector{log.command("k", "a")}));
+  CHECK(texts(applier.apply(std::vector{log.command("k", "a")})) == Texts{"forgotten"});
   CHECK(machine.seen.empty());
+}
+
+TEST_CASE("an answer that is too long to remember is not replaced by an empty one") {
+  Recorder machine;
+  Applier applier(machine);
+  Log log;
+  const std::string command(RememberedKeys::max_answer_bytes, 'x');
+  CHECK(texts(applier.apply(std::vector{log.command("k", command)})) == Texts{"did " + command});
+  CHECK(texts(applier.apply(std::vector{log.command("k", command)})) == Texts{"forgotten"});
 }
 
 TEST_CASE("a gap and a refusing state machine are errors that leave the position where it was") {

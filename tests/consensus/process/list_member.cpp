@@ -123,7 +123,7 @@ awaitable<std::string> answer(Process& process, std::string line) {
   options.deadline = process.soon();
   std::string command = verb == "burden" ? std::string(std::stoul(key), ' ') : key + ' ' + value;
   const Result<Applied> applied = co_await process.node.propose(std::move(command), std::move(options));
-  co_return applied ? "ok" : failure(applied);
+  co_return applied || applied.error().code == Errc::answer_forgotten ? "ok" : failure(applied);
 }
 
 awaitable<void> serve(Process& process, LocalSocket socket) {

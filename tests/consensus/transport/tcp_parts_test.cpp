@@ -148,7 +148,7 @@ TEST_CASE("errors cross the wire with code and context") {
   const auto there_and_back = [](const Error& error) {
     return wire::decode_error(wire::encode(error).joined().substr(wire::frame_head_size));
   };
-  for (int code = static_cast<int>(Errc::invalid_argument); code <= static_cast<int>(Errc::stopped); ++code) {
+  for (int code = static_cast<int>(Errc::invalid_argument); code <= static_cast<int>(Errc::answer_forgotten); ++code) {
     const Error error = make_error(static_cast<Errc>(code), "context " + std::to_string(code));
     CHECK(there_and_back(error) == error);
   }
