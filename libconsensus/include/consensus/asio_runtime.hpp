@@ -27,7 +27,7 @@ class AsioRuntime final : public Runtime {
   // Seeded by the operating system.
   [[nodiscard]] std::uint64_t random() override;
   [[nodiscard]] boost::asio::awaitable<void> sleep_until(TimePoint when) override;
-  // The work is done to its end also when the coroutine is cancelled meanwhile.
+  // The work is done to its end also when the coroutine is cancelled meanwhile. The coroutine throws what it throws.
   [[nodiscard]] boost::asio::awaitable<void> run(Lane lane, std::function<void()> work) override;
 
  private:

@@ -117,7 +117,7 @@ struct LogDamaged {
 struct DamageAccepted {
   LogDamage damage;
 };
-// The node has stopped by itself, because a store or the state machine failed.
+// The node has stopped by itself, because a store or the state machine failed or threw.
 struct Failed {
   Error error;
 };
@@ -154,7 +154,7 @@ struct NodeStatus {
 class Node {
  public:
   Node(NodeOptions options, NodePorts ports, std::function<void(const NodeEvent&)> on_event = {});
-  // After stop() or a failure only.
+  // Without stop(), it waits for the calls of the ports that are in progress, and makes no more.
   ~Node();
   Node(Node&&) noexcept;
   Node& operator=(Node&&) noexcept;

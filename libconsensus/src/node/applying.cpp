@@ -53,9 +53,9 @@ boost::asio::awaitable<void> Node::Running::apply_range(CommittedRange range) {
       answers.emplace(applier_.apply(entries));
     };
     if (options_.apply_on == ApplyOn::executor && !entries.empty()) {
-      work();
+      attempt(work, answers);
     } else {
-      co_await ports_.runtime.run(Lane::apply, std::move(work));
+      co_await run_on(Lane::apply, std::move(work), answers);
     }
     if (!active()) co_return;
     if (!*answers) {
@@ -127,7 +127,7 @@ boost::asio::awaitable<void> Node::Running::restore(RestoreItem item) {
     if (early) early->drop();
     if (!early || !*result) result.emplace(restore_from_store(ports_, item.meta, applier_));
   };
-  co_await ports_.runtime.run(Lane::apply, std::move(work));
+  co_await run_on(Lane::apply, std::move(work), result);
   if (!*result) {
     fail(result->error());
     co_return;
@@ -155,7 +155,7 @@ boost::asio::awaitable<void> Node::Running::begin_snapshot(SnapshotItem item) {
     meta = applier_.meta();
     header = make_snapshot_header(applier_.keys().to_bytes());
   };
-  co_await ports_.runtime.run(Lane::apply, std::move(work));
+  co_await run_on(Lane::apply, std::move(work), source);
   if (!*source) {
     if (item.done) item.done->give(source->error());
     fail(source->error());

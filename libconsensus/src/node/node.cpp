@@ -12,9 +12,17 @@ namespace consensus {
 Node::Node(NodeOptions options, NodePorts ports, std::function<void(const NodeEvent&)> on_event)
     : running_(std::make_shared<Running>(std::move(options), ports, std::move(on_event))) {}
 
-Node::~Node() = default;
+Node::~Node() {
+  if (running_) running_->abandon();
+}
+
 Node::Node(Node&&) noexcept = default;
-Node& Node::operator=(Node&&) noexcept = default;
+
+Node& Node::operator=(Node&& other) noexcept {
+  Node taken(std::move(other));
+  std::swap(running_, taken.running_);
+  return *this;
+}
 
 boost::asio::awaitable<Result<void>> Node::start() {
   return running_->start();

@@ -77,7 +77,7 @@ boost::asio::awaitable<Result<Applied>> Node::Running::propose(std::string comma
     auto proposing = here ? propose_here(command, options) : forward(command, options);
     Result<Applied> given = co_await std::move(proposing);
     const bool again = !given && options.forward && leader_is_passing(given.error());
-    if (!again || now() >= options.deadline) co_return given;
+    if (!again || is_abandoned_ || now() >= options.deadline) co_return given;
     const TimePoint next = std::min(options.deadline, now() + forward_pause);
     co_await pause_until(next);
   }

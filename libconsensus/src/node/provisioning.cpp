@@ -62,7 +62,7 @@ boost::asio::awaitable<Result<SnapshotManifest>> Node::Running::store_snapshot(s
       result = created.error();
     }
   };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(create));
+  co_await run_on(Lane::snapshot, std::move(create), result);
   // Piece by piece, so that other work of the lane has its turn.
   while (result && !piece.empty() && active()) {
     std::function<void()> step = [&writer, &source, &piece, &result] {
@@ -75,7 +75,7 @@ boost::asio::awaitable<Result<SnapshotManifest>> Node::Running::store_snapshot(s
         result = next.error();
       }
     };
-    co_await ports_.runtime.run(Lane::snapshot, std::move(step));
+    co_await run_on(Lane::snapshot, std::move(step), result);
   }
   if (!result) co_return result.error();
   if (!active()) co_return make_error(Errc::stopped, options_.name);
@@ -88,7 +88,7 @@ boost::asio::awaitable<Result<SnapshotManifest>> Node::Running::store_snapshot(s
     const Result<void> retained = ports_.snapshots.retain(kept);
     if (!retained) published.emplace(retained.error());
   };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(publish));
+  co_await run_on(Lane::snapshot, std::move(publish), published);
   co_return std::move(*published);
 }
 
@@ -113,7 +113,7 @@ boost::asio::awaitable<void> Node::Running::provision(SnapshotOrder order) {
       reader.emplace(ports_.snapshots.read(snapshots->front().id));
     }
   };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(open));
+  co_await run_on(Lane::snapshot, std::move(open), reader);
   if (!active()) co_return;
   Result<void> sent = make_error(Errc::storage_failed, "no snapshot");
   std::optional<Error> unreadable;
@@ -159,7 +159,7 @@ boost::asio::awaitable<Result<std::shared_ptr<SnapshotReceiver>>> Node::Running:
     Result<std::unique_ptr<SnapshotFollower>> following = (**receiver)->follow();
     if (following) follower = std::move(*following);
   };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(work));
+  co_await run_on(Lane::snapshot, std::move(work), receiver);
   if (!*receiver) co_return receiver->error();
   if (follower) co_await drop_early();
   const bool is_free = active() && !applying_ && apply_items_.empty() && !early_;
@@ -200,7 +200,7 @@ boost::asio::awaitable<void> Node::Running::take_arrivals(std::shared_ptr<EarlyR
   while (!early->has_ended()) {
     std::optional<Result<bool>> took;
     std::function<void()> work = [this, &early, &took] { took.emplace(early->take_some(ports_.state_machine)); };
-    co_await ports_.runtime.run(Lane::apply, std::move(work));
+    co_await run_on(Lane::apply, std::move(work), took);
     if (early->has_ended()) co_return;
     if (!*took) {
       if (early_ == early) co_await drop_early();
@@ -215,15 +215,16 @@ boost::asio::awaitable<void> Node::Running::drop_early() {
   if (!early_) co_return;
   const std::shared_ptr<EarlyRestore> early = std::exchange(early_, nullptr);
   early->end();
+  Result<void> dropped;
   std::function<void()> work = [&early] { early->drop(); };
-  co_await ports_.runtime.run(Lane::apply, std::move(work));
+  co_await run_on(Lane::apply, std::move(work), dropped);
 }
 
 boost::asio::awaitable<Result<void>> Node::Running::on_snapshot_complete(std::shared_ptr<SnapshotReceiver> receiver,
                                                                          Message message) {
   std::optional<Result<void>> published;
   std::function<void()> work = [&receiver, &published] { published.emplace(receiver->publish()); };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(work));
+  co_await run_on(Lane::snapshot, std::move(work), published);
   if (!*published) co_return published->error();
   if (!active()) co_return make_error(Errc::stopped, options_.name);
   push(input::Received{std::move(message)});

@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <mutex>
 #include <utility>
 
 #include "async/tasks.hpp"
@@ -23,6 +24,25 @@ std::size_t payload_bytes(const Write& write) {
   for (const Entry& entry : write.append) bytes += entry.payload.size();
   return bytes;
 }
+
+// The transport and suspended calls may still refer to a node that was not stopped, so it lives as long as their
+// context.
+class AbandonedNodes final : public boost::asio::execution_context::service {
+ public:
+  static inline boost::asio::execution_context::id id;
+  explicit AbandonedNodes(boost::asio::execution_context& context) : service(context) {}
+
+  void keep(std::shared_ptr<void> node) {
+    const std::scoped_lock lock(mutex_);
+    nodes_.push_back(std::move(node));
+  }
+
+ private:
+  void shutdown() override { nodes_.clear(); }
+
+  std::mutex mutex_;
+  std::vector<std::shared_ptr<void>> nodes_;
+};
 
 }  // namespace
 
@@ -168,9 +188,9 @@ boost::asio::awaitable<void> Node::Running::write_log(Write write, std::vector<M
   if (options_.write_on == WriteOn::executor && payload_bytes(write) <= most_bytes_written_in_place) {
     // Behind what is on its way already: the messages that may go before the write.
     co_await boost::asio::post(ports_.runtime.executor(), boost::asio::use_awaitable);
-    if (!stopping_) work();
+    if (!stopping_) attempt(work, result);
   } else {
-    co_await ports_.runtime.run(Lane::log, std::move(work));
+    co_await run_on(Lane::log, std::move(work), result);
   }
   if (stopping_) {
     if (durable) durable->give(false);
@@ -195,7 +215,7 @@ boost::asio::awaitable<void> Node::Running::read_log(LogReadOrder order) {
   std::function<void()> work = [this, &order, &result] {
     result.emplace(ports_.log.read(order.first, order.last, order.max_bytes));
   };
-  co_await ports_.runtime.run(Lane::snapshot, std::move(work));
+  co_await run_on(Lane::snapshot, std::move(work), result);
   if (!active()) co_return;
   if (!*result && result->error().code != Errc::compacted) {
     fail(result->error());
@@ -236,14 +256,14 @@ boost::asio::awaitable<void> Node::Running::tidy_log() {
     free.emplace(ports_.log.free_bytes());
     kept = ports_.log.maintain();
   };
-  co_await ports_.runtime.run(Lane::upkeep, std::move(work));
+  co_await run_on(Lane::upkeep, std::move(work), kept);
   tidying_ = false;
   if (!active()) co_return;
   if (!kept && kept.error().code != Errc::no_space) {
     fail(kept.error());
     co_return;
   }
-  if (!*free) co_return;
+  if (!free || !*free) co_return;
   const Space space = **free < options_.low_space_bytes ? Space::low : Space::enough;
   if (space == known_space_) co_return;
   known_space_ = space;
@@ -366,6 +386,22 @@ boost::asio::awaitable<void> Node::Running::stop() {
   }
   if (tasks_ == 0) all_ended_.give(true);
   co_await all_ended_.wait();
+  is_stopped_ = true;
+}
+
+void Node::Running::abandon() {
+  if (is_stopped_) return;
+  stopping_ = true;
+  end_requests(make_error(Errc::stopped, options_.name));
+  cancel(timer_);
+  cancel(housekeeping_);
+  {
+    const std::scoped_lock lock(ports_in_use_);
+    is_abandoned_ = true;
+  }
+  if (early_) early_->drop();
+  auto& context = boost::asio::query(ports_.runtime.executor(), boost::asio::execution::context);
+  boost::asio::use_service<AbandonedNodes>(context).keep(shared_from_this());
 }
 
 NodeStatus Node::Running::status() const {

@@ -3,16 +3,19 @@
 
 #include <boost/asio/cancellation_signal.hpp>
 #include <deque>
+#include <exception>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <shared_mutex>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "consensus/node.hpp"
+#include "net/tasks.hpp"
 #include "node/applier.hpp"
 #include "node/early_restore.hpp"
 #include "node/one_shot.hpp"
@@ -39,6 +42,8 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   boost::asio::awaitable<Result<void>> transfer(std::optional<NodeId> target, TimePoint deadline);
   boost::asio::awaitable<Result<SnapshotMeta>> take_snapshot();
   boost::asio::awaitable<void> stop();
+  // Instead of stop(): waits for the work that uses a port at this moment, and begins no more.
+  void abandon();
   [[nodiscard]] NodeStatus status() const;
   [[nodiscard]] bool active() const noexcept { return core_.has_value() && !stopping_; }
 
@@ -68,6 +73,28 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   };
   using Signal = std::shared_ptr<boost::asio::cancellation_signal>;
   using ApplyItem = std::variant<CommittedRange, RestoreItem, SnapshotItem>;
+
+  // Does work that calls the ports. If the work throws, or the node is abandoned, the outcome is an error.
+  template <class Outcome>
+  void attempt(const std::function<void()>& work, Outcome& outcome) try {
+    const std::shared_lock lock(ports_in_use_);
+    if (is_abandoned_) {
+      outcome = make_error(Errc::stopped, options_.name);
+    } else {
+      work();
+    }
+  } catch (...) {
+    outcome = make_error(Errc::state_machine_failed, net::message_of(std::current_exception()));
+  }
+  template <class Outcome>
+  boost::asio::awaitable<void> run_on(Lane lane, std::function<void()> work, Outcome& outcome) {
+    if (is_abandoned_) {  // the runtime may be gone
+      attempt(work, outcome);
+      co_return;
+    }
+    std::function<void()> guarded = [this, &work, &outcome] { attempt(work, outcome); };
+    co_await ports_.runtime.run(lane, std::move(guarded));
+  }
 
   // running.cpp
   boost::asio::awaitable<Result<BootState>> open();
@@ -180,6 +207,9 @@ class Node::Running final : public TransportHandler, public std::enable_shared_f
   std::vector<Member> newcomers_;   // members to be, and members whose new address the configuration does not have yet
   bool is_forming_ = false;         // while blank: was told to form a group, rather than to join one
   bool stopping_ = false;
+  bool is_stopped_ = false;
+  std::shared_mutex ports_in_use_;  // shared by the lanes
+  bool is_abandoned_ = false;       // set on the executor, under that mutex
 
   std::vector<Input> inbox_;
   bool pump_scheduled_ = false;

@@ -199,7 +199,7 @@ boost::asio::awaitable<Result<void>> Node::Running::start() {
 boost::asio::awaitable<Result<BootState>> Node::Running::open() {
   std::optional<Result<Opened>> opened;
   std::function<void()> work = [this, &opened] { opened.emplace(open_ports(ports_, options_)); };
-  co_await ports_.runtime.run(Lane::log, std::move(work));
+  co_await run_on(Lane::log, std::move(work), opened);
   if (!*opened) co_return opened->error();
   Opened& found = **opened;
   incarnation_ = ports_.log.incarnation();
@@ -249,7 +249,7 @@ boost::asio::awaitable<Result<void>> Node::Running::bootstrap() {
   blank_ = false;
   std::optional<Result<void>> written;
   std::function<void()> work = [this, &write, &written] { written.emplace(ports_.log.write(write)); };
-  co_await ports_.runtime.run(Lane::log, std::move(work));
+  co_await run_on(Lane::log, std::move(work), written);
   if (!*written) {
     fail(written->error());
     co_return *written;

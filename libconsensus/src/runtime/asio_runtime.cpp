@@ -12,6 +12,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <exception>
 #include <random>
 #include <utility>
 
@@ -118,7 +119,16 @@ awaitable<void> AsioRuntime::sleep_until(TimePoint when) {
 
 awaitable<void> AsioRuntime::run(Lane lane, std::function<void()> work) {
   LaneThread& thread = lane_thread(lane);
-  co_await thread.run(executor_, std::move(work));
+  std::exception_ptr thrown;
+  std::function<void()> guarded = [&work, &thrown] {
+    try {
+      work();
+    } catch (...) {
+      thrown = std::current_exception();
+    }
+  };
+  co_await thread.run(executor_, std::move(guarded));
+  if (thrown) std::rethrow_exception(thrown);
 }
 
 AsioRuntime::LaneThread& AsioRuntime::lane_thread(Lane lane) {

@@ -15,7 +15,7 @@ orchestrator_add_test(consensus_group_test LABELS integration TIMEOUT 120
   SOURCES absent_members_test.cpp damage_test.cpp group.cpp group_test.cpp list_machine.cpp newcomers_test.cpp
   DEPENDS consensus::node consensus::storage consensus::transport sandbox)
 
-orchestrator_add_test(consensus_any_port_test LABELS integration SOURCES any_port_test.cpp list_machine.cpp
+orchestrator_add_test(consensus_any_port_test LABELS integration SOURCES any_port_test.cpp user_code_test.cpp list_machine.cpp
   DEPENDS consensus::node consensus::storage consensus::transport)
 
 if(TARGET example_replicated_counter)
