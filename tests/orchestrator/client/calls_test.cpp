@@ -46,6 +46,20 @@ TEST_CASE("A canceled call ends at once and frees its thread") {
   CHECK(silent.requests().size() == 1);
 }
 
+TEST_CASE("A call is abandoned when its loop is destroyed") {
+  const HttpServer silent([](const std::string&) { return client_test::Reply(); });
+  auto client = Client::create({.urls = silent.url(), .timeout = std::chrono::hours(1)}).value();
+  bool has_resumed = false;
+  {
+    boost::asio::io_context loop;
+    boost::asio::co_spawn(loop, client->clusters(), [&](const auto&, const auto&) { has_resumed = true; });
+    loop.poll();
+    REQUIRE(silent.wait_for_request());
+  }
+  client.reset();  // waits for the thread
+  CHECK_FALSE(has_resumed);
+}
+
 TEST_CASE("A node that misses the limit of the leader check is asked again") {
   std::atomic<int> checks = 0;
   const HttpServer distant([&](const std::string& target) {
