@@ -174,14 +174,13 @@ TEST_CASE("a redirect is an error and is not followed", "[client]") {
   CHECK(target.requests().empty());
 }
 
-TEST_CASE("a request asks for JSON, uncompressed, on its own connection", "[client]") {
+TEST_CASE("a request asks for JSON, uncompressed", "[client]") {
   HttpServer server([](const std::string&) { return json("[]"); });
   CHECK(ask(server.url() + "/prefix/").exit_status == 0);
   const std::string request = server.requests().at(0);
   CHECK_THAT(request, Catch::StartsWith("GET /prefix/api/clusters-info HTTP/1.1\r\n"));
   CHECK_THAT(request, Catch::Contains("\r\nHost: 127.0.0.1:" + std::to_string(server.port()) + "\r\n"));
   CHECK_THAT(request, Catch::Contains("\r\nAccept: application/json\r\n"));
-  CHECK_THAT(request, Catch::Contains("\r\nConnection: close\r\n"));
   CHECK_THAT(request, !Catch::Contains("Accept-Encoding"));
 }
 

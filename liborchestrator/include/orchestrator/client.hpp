@@ -51,7 +51,7 @@ struct ClientOptions {
   std::function<void(const client::RequestTrace&)> trace{};
 };
 
-// Looks for the leader at each call. The destructor waits for calls in progress.
+// Remembers the leader, and keeps its connections for calls that only read. The destructor waits for calls in progress.
 class Client final : public Control {
  public:
   // Does not connect yet. Errors: invalid_argument, also for a TLS file that cannot be used.

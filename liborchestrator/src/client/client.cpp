@@ -57,8 +57,8 @@ struct Client::Impl {
       call.outcome = client::HttpFailure{"timed out waiting for other calls"};
       return {};
     }
-    const client::LeaderSearch search{deadline, request.needs_leader ? options.without_leader : WithoutLeader::any_node,
-                                      call.stop};
+    const client::LeaderSearch search{
+        leader_node, deadline, request.needs_leader ? options.without_leader : WithoutLeader::any_node, call.stop};
     if (request.form == client::ControlRequest::Form::leader) {
       const auto leader = find_leader(http, endpoints, search);
       call.outcome = leader ? client::HttpOutcome(client::HttpAnswer{200, "OK", display(*leader)})
@@ -66,7 +66,7 @@ struct Client::Impl {
       return leader ? display(*leader) : "";
     }
     auto asked = ask_leader(http, endpoints, search, [&](const client::Endpoint& leader) {
-      return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop};
+      return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop, !request.changes};
     });
     call.outcome = asked ? std::move(asked->outcome) : client::HttpFailure{asked.error().message};
     return asked ? display(asked->leader) : "";
@@ -86,6 +86,7 @@ struct Client::Impl {
   ClientOptions options;
   std::vector<client::Endpoint> endpoints;
   client::HttpClient http;
+  client::KnownLeader leader_node;
   boost::asio::thread_pool threads;
 };
 

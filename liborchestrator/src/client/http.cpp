@@ -1,4 +1,4 @@
-// Requests over orchestrator::net, one coroutine and one connection each.
+// Requests over orchestrator::net, each in a coroutine.
 #include "client/http.hpp"
 
 #include <algorithm>
@@ -25,6 +25,7 @@ constexpr std::size_t longest_backup = std::uint64_t{2} << 30U;
 constexpr std::size_t longest_answer = std::uint64_t{256} << 20U;  // all-instances takes about 3 KB for a server
 constexpr std::array retry_pauses{std::chrono::milliseconds(100), std::chrono::milliseconds(200),
                                   std::chrono::milliseconds(500), std::chrono::milliseconds(1000)};
+constexpr std::chrono::seconds longest_rest{20};  // a node closes an idle connection after a minute
 
 struct Attempt {
   net::HttpServer server;
@@ -32,12 +33,25 @@ struct Attempt {
   HttpOutcome outcome = HttpFailure{"another answer came first", Delivery::maybe_sent};
 };
 
+using Connection = std::unique_ptr<net::HttpConnection>;
+
+// A connection belongs to the loop that has made it, so they are kept together.
+struct Line {
+  asio::io_context loop{1};
+  Connection idle;
+  std::string origin;
+  HttpClient::Clock::time_point used_at;
+};
+
+std::string origin_of(const net::HttpServer& server) {
+  return (server.tls ? "tls " : "") + server.address.text();
+}
+
 net::HttpRequest make_message(const HttpRequest& request, const Credentials& credentials) {
   net::HttpRequest message{.target = request.endpoint.base_path + "/" + request.path};
   message.set("Host", request.endpoint.authority);
   message.set("User-Agent", "orchestrator-client");
   message.set("Accept", "application/json");
-  message.set("Connection", "close");
   if (!request.body.empty()) {
     message.method = "POST";
     message.body = request.body;
@@ -105,18 +119,29 @@ asio::awaitable<bool> accepts_tls(net::HttpServer server, net::Deadline deadline
   co_return !unconnected;
 }
 
-asio::awaitable<void> exchange(Attempt& attempt, net::Deadline connect_deadline, net::Deadline deadline) {
-  const asio::any_io_executor executor = co_await asio::this_coro::executor;
-  net::HttpConnection connection(executor, attempt.server);
-  const auto unconnected = co_await connection.connect(connect_deadline);
-  if (unconnected) {
-    attempt.outcome = failure_of(*unconnected, attempt.server.address.host);
-    co_return;
+// Uses the idle connection if there is one, and leaves its own there after an answer.
+asio::awaitable<void> exchange(Attempt& attempt, Connection& idle, net::Deadline connect_deadline,
+                               net::Deadline deadline) {
+  auto connection = std::move(idle);
+  const bool is_reused = connection != nullptr;
+  if (!is_reused) {
+    const asio::any_io_executor executor = co_await asio::this_coro::executor;
+    connection = std::make_unique<net::HttpConnection>(executor, attempt.server);
+    const auto unconnected = co_await connection->connect(connect_deadline);
+    if (unconnected) {
+      attempt.outcome = failure_of(*unconnected, attempt.server.address.host);
+      co_return;
+    }
   }
   const auto limit = attempt.message.target.ends_with("/raft-backup") ? longest_backup : longest_answer;
-  auto answer = co_await connection.exchange(attempt.message, limit, deadline);
+  auto answer = co_await connection->exchange(attempt.message, limit, deadline);
+  if (!answer && is_reused && (answer.error().cause == Cause::ended || answer.error().cause == Cause::broken)) {
+    attempt.outcome = HttpFailure{reason_of(answer.error()), Delivery::not_sent, true};  // it may be repeated
+    co_return;
+  }
   if (answer) {
     attempt.outcome = HttpAnswer{static_cast<int>(answer->status), std::move(answer->reason), std::move(answer->body)};
+    if (connection->is_reusable()) idle = std::move(connection);
     co_return;
   }
   attempt.outcome = HttpFailure{.reason = reason_of(answer.error()),
@@ -148,6 +173,29 @@ struct HttpClient::State {
   std::shared_ptr<asio::ssl::context> tls;
   std::once_flag tls_is_ready;
   std::string socket_path;
+  std::mutex lines_mutex;
+  std::vector<std::unique_ptr<Line>> lines;
+
+  // With an open connection to the server, if one is idle.
+  std::unique_ptr<Line> take_line(const net::HttpServer& server) {
+    const std::scoped_lock lock(lines_mutex);
+    const auto now = Clock::now();
+    std::erase_if(lines, [&](const auto& line) { return now - line->used_at > longest_rest; });
+    const auto found = std::ranges::find(lines, origin_of(server), &Line::origin);
+    if (found == lines.end()) return std::make_unique<Line>();
+    auto line = std::move(*found);
+    lines.erase(found);
+    if (!line->idle->is_reusable()) line->idle.reset();
+    line->loop.restart();
+    return line;
+  }
+
+  void keep_line(std::unique_ptr<Line> line) {
+    line->origin = origin_of(line->idle->server());
+    line->used_at = Clock::now();
+    const std::scoped_lock lock(lines_mutex);
+    lines.push_back(std::move(line));
+  }
 
   // Reading the system's authorities takes longer than most requests, so it is put off until one of them uses https.
   std::shared_ptr<asio::ssl::context> tls_context() {
@@ -167,18 +215,24 @@ struct HttpClient::State {
       if (endpoint.scheme == Scheme::https) server.tls = tls_context();
       attempts.push_back({std::move(server), make_message(request, credentials)});
     }
-    asio::io_context loop{1};  // destroyed first: its coroutines refer to the rest
+    const bool is_race = attempts.size() > 1;
+    // Destroyed first: its coroutines refer to the rest.
+    auto line = is_race ? std::make_unique<Line>() : take_line(attempts.front().server);
+    if (!requests.front().is_repeatable) line->idle.reset();
+    auto& loop = line->loop;
     for (Attempt& attempt : attempts) {
       const auto finished = [&](const std::exception_ptr& problem) {
         if (problem) attempt.outcome = HttpFailure{message_of(problem), Delivery::maybe_sent};
         const auto* answer = std::get_if<HttpAnswer>(&attempt.outcome);
-        if (answer != nullptr && is_enough(*answer)) loop.stop();
+        if (is_race && answer != nullptr && is_enough(*answer)) loop.stop();
       };
-      asio::co_spawn(loop, exchange(attempt, connect_deadline, deadline), finished);
+      asio::co_spawn(loop, exchange(attempt, line->idle, connect_deadline, deadline), finished);
     }
-    const std::stop_callback on_stop(requests.empty() ? std::stop_token() : requests.front().stop,
-                                     [&loop] { loop.stop(); });
-    loop.run();
+    {
+      const std::stop_callback on_stop(requests.front().stop, [&loop] { loop.stop(); });
+      loop.run();
+    }
+    if (!is_race && line->idle && !requests.front().stop.stop_requested()) keep_line(std::move(line));
     std::vector<HttpOutcome> outcomes;
     for (Attempt& attempt : attempts) outcomes.push_back(std::move(attempt.outcome));
     return outcomes;

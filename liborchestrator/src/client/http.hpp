@@ -32,13 +32,14 @@ struct HttpOptions {
 
 struct HttpRequest {
   Endpoint endpoint;
-  std::string path;        // below the endpoint's base path, encoded, without a leading slash
-  std::string body{};      // JSON of a POST; "" for a GET
-  std::stop_token stop{};  // abandons it, and the other requests of its race
+  std::string path;            // below the endpoint's base path, encoded, without a leading slash
+  std::string body{};          // JSON of a POST; "" for a GET
+  std::stop_token stop{};      // abandons it, and the other requests of its race
+  bool is_repeatable = false;  // it changes nothing, so it can take a connection that the server may be closing
 };
 
-// Sends requests, one connection each; follows no redirect, accepts no compression, uses no proxy. Thread-safe.
-// Every call blocks until its deadline at most.
+// Sends requests, and keeps idle connections for 20 seconds. It follows no redirect, accepts no compression, uses no
+// proxy. Thread-safe. Every call blocks until its deadline at most.
 class HttpClient {
  public:
   using Clock = std::chrono::steady_clock;
@@ -50,7 +51,7 @@ class HttpClient {
   ~HttpClient();
 
   // Sends one request. Connecting is tried again, with growing pauses, until it succeeds or connect_deadline passes, as
-  // long as may_pass; once a byte of the request may have been sent nothing is sent again.
+  // long as may_pass; once a byte of the request may have been sent on a new connection, nothing is sent again.
   HttpOutcome send(const HttpRequest& request, Clock::time_point connect_deadline, Clock::time_point deadline);
 
   // Sends all requests at once and returns their outcomes in the same order; returns early, leaving the slower ones as

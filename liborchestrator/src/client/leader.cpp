@@ -60,22 +60,32 @@ bool may_be_distant(const std::vector<HttpOutcome>& outcomes) {
   return std::ranges::none_of(outcomes, grants_access) && std::ranges::any_of(outcomes, is_slow);
 }
 
-struct FoundNode {
-  Endpoint endpoint;
-  HttpClient::Clock::duration check_time = check_limit;
-};
+using FoundNode = KnownLeader::Node;
+
+// Its check has shown how long connecting takes.
+HttpClient::Clock::duration connect_limit_of(const FoundNode& node) {
+  return connect_limit_of_many + 2 * node.check_time;
+}
+
+// A request that went to a frozen leader would wait for its whole timeout, so even the known leader is asked first.
+bool still_leads(HttpClient& http, const FoundNode& node, const LeaderSearch& search) {
+  const auto deadline = std::min(search.deadline, HttpClient::Clock::now() + connect_limit_of(node));
+  return says_leader(http.race({{node.endpoint, "leader-check", "", search.stop, true}}, deadline, is_ok).front());
+}
 
 ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
                                        const LeaderSearch& search) {
-  const auto& [deadline, fallback, stop] = search;
-  if (endpoints.size() == 1) return FoundNode{endpoints.front()};
+  const auto& [known, deadline, fallback, stop] = search;
+  if (endpoints.size() == 1) return FoundNode{endpoints.front(), check_limit};
+  if (const auto node = known.get(); node && still_leads(http, *node, search)) return *node;
+  known.set(std::nullopt);
   // The fallback needs time for its own request after the last round of checks.
   const auto give_up = std::min(fallback != WithoutLeader::any_node ? deadline : deadline - 3 * check_limit,
                                 HttpClient::Clock::now() + election_limit);
   std::vector<HttpOutcome> outcomes;
   HttpClient::Clock::duration limit = check_limit;
   for (;;) {
-    for (const char* check : {"leader-check", "routed-leader-check"}) {
+    for (const std::string check : {"leader-check", "routed-leader-check"}) {
       const auto begun = HttpClient::Clock::now();
       if (begun >= deadline && !outcomes.empty()) break;
       std::vector<HttpRequest> requests;
@@ -83,8 +93,10 @@ ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpo
       outcomes = http.race(requests, std::min(deadline, begun + limit), is_ok);
       const auto leader = std::find_if(outcomes.begin(), outcomes.end(), says_leader);
       if (leader != outcomes.end()) {
-        return FoundNode{endpoints[static_cast<std::size_t>(leader - outcomes.begin())],
-                         HttpClient::Clock::now() - begun};
+        FoundNode found{endpoints[static_cast<std::size_t>(leader - outcomes.begin())],
+                        HttpClient::Clock::now() - begun};
+        if (check == "leader-check") known.set(found);
+        return found;
       }
       if (may_be_distant(outcomes)) limit *= 2;
     }
@@ -92,7 +104,7 @@ ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpo
     const auto denial = std::ranges::find_if(outcomes, denies_access);
     if (!some_answer && denial != outcomes.end()) {
       const Endpoint& denying = endpoints[static_cast<std::size_t>(denial - outcomes.begin())];
-      if (fallback != WithoutLeader::fail) return FoundNode{denying};
+      if (fallback != WithoutLeader::fail) return FoundNode{denying, check_limit};
       return ControlError{ControlErrc::access_denied,
                           "Cannot access orchestrator at " + display(denying) + ": " + reason_of(*denial)};
     }
@@ -105,7 +117,7 @@ ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpo
     return answer != nullptr && (answer->status == 404 || answer->status == 503);
   });
   if (node != outcomes.end() && fallback == WithoutLeader::any_node) {
-    return FoundNode{endpoints[static_cast<std::size_t>(node - outcomes.begin())]};
+    return FoundNode{endpoints[static_cast<std::size_t>(node - outcomes.begin())], check_limit};
   }
   const char* const hint = node == outcomes.end() ? "" : "; if orchestrator has no leader, raft-status shows why";
   std::string names;
@@ -133,9 +145,9 @@ ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endp
   for (;;) {
     const auto leader = search_leader(http, endpoints, search);
     if (!leader) return leader.error();
-    // Where there are others, one that goes away is not waited for. Its check has shown how long connecting takes.
+    // Where there are others, one that goes away is not waited for.
     const HttpClient::Clock::duration connect_timeout =
-        endpoints.size() > 1 ? connect_limit_of_many + 2 * leader->check_time : connect_limit;
+        endpoints.size() > 1 ? connect_limit_of(*leader) : connect_limit;
     const auto request = make_request(leader->endpoint);
     auto outcome = http.send(request, HttpClient::Clock::now() + connect_timeout, search.deadline);
     const auto next = HttpClient::Clock::now() + election_pause;

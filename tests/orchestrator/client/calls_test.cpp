@@ -60,6 +60,34 @@ TEST_CASE("A call is abandoned when its loop is destroyed") {
   CHECK_FALSE(has_resumed);
 }
 
+TEST_CASE("A client keeps its connection to the leader, until another node leads") {
+  std::atomic<int> leader = 0;
+  const auto node = [&leader](int number) {
+    return [&leader, number](const std::string& request, std::size_t /*count*/) {
+      const bool is_check = request.find("/leader-check ") != std::string::npos;
+      return test::Reply{client_test::reply(is_check && leader != number ? "404 Not Found" : "200 OK", "[]")};
+    };
+  };
+  const test::ScriptedServer first(node(0));
+  const test::ScriptedServer second(node(1));
+  const auto client = Client::create({.urls = first.url() + " " + second.url()}).value();
+  for (int call = 0; call < 50; ++call) REQUIRE(blocking(client->clusters()));
+  CHECK(first.connections() + second.connections() < 10);
+  leader = 1;
+  CHECK(blocking(client->leader()).value() == second.url() + "/api");
+}
+
+TEST_CASE("Only a reading call is repeated when a kept connection ends") {
+  const test::ScriptedServer node([](const std::string& /*request*/, std::size_t count) {
+    return count % 2 == 0 ? test::Reply{"", test::Reply::Then::close} : test::Reply{client_test::json("[]")};
+  });
+  const auto client = Client::create({.urls = node.url()}).value();
+  REQUIRE(blocking(client->clusters()));
+  CHECK(blocking(client->clusters()));
+  CHECK(is_outcome_unknown(blocking(client->disable_recoveries()).error()));
+  CHECK(node.requests().size() == 4);
+}
+
 TEST_CASE("A node that misses the limit of the leader check is asked again") {
   std::atomic<int> checks = 0;
   const HttpServer distant([&](const std::string& target) {
