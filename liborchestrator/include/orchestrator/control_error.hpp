@@ -7,7 +7,6 @@
 #include <memory>
 #include <ostream>
 #include <span>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -79,12 +78,13 @@ struct ControlError {
   friend bool is_retryable(const ControlError& error) noexcept { return error.is_retryable(); }
   friend bool is_outcome_unknown(const ControlError& error) noexcept { return error.is_outcome_unknown(); }
 
+  friend bool operator==(const ControlError&, const ControlError&) = default;
   friend std::ostream& operator<<(std::ostream& out, const ControlError& error) {
     return out << name_of(error.code) << ": " << error.message;
   }
-  // Makes ControlResult::value() throw std::runtime_error.
+  // Makes ControlResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const ControlError& error, const boost::source_location&) {
-    throw std::runtime_error(std::string(name_of(error.code)) + ": " + error.message);
+    throw std::system_error(error.error_code(), error.message);
   }
 };
 

@@ -43,10 +43,11 @@ struct NodeError {
   [[nodiscard]] std::error_code error_code() const noexcept { return make_error_code(code); }
   friend bool is_retryable(const NodeError& error) noexcept { return error.code == NodeErrc::unavailable; }
   friend bool is_outcome_unknown(const NodeError&) noexcept { return false; }
+  friend bool operator==(const NodeError&, const NodeError&) = default;
 
-  // Makes NodeResult::value() throw std::runtime_error.
+  // Makes NodeResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const NodeError& error, const boost::source_location&) {
-    throw std::runtime_error(error.message);
+    throw std::system_error(error.error_code(), error.message);
   }
 };
 

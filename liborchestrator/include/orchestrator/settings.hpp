@@ -31,9 +31,9 @@ struct SettingsError {
   friend bool is_retryable(const SettingsError&) noexcept { return false; }
   friend bool is_outcome_unknown(const SettingsError&) noexcept { return false; }
 
-  // Makes SettingsResult::value() throw std::runtime_error.
+  // Makes SettingsResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const SettingsError& error, const boost::source_location&) {
-    throw std::runtime_error(error.message());
+    throw std::system_error(error_code(), error.message());
   }
 };
 

@@ -147,6 +147,7 @@ TEST_CASE("A member of a request that cannot be sent is refused") {
   const auto error = blocking(Client::create({.urls = closed.url()}).value()->run(request)).error();
   CHECK(error.error_code());
   CHECK(error.error_code().message() == "invalid-argument");
+  CHECK_THROWS_AS(orchestrator::ControlResult<int>(error).value(), std::system_error);
   CHECK_FALSE(is_retryable(error));
 }
 
