@@ -1,6 +1,7 @@
 // The program orchestrator: reads the command line and the configuration, then serves.
 #include <fmt/format.h>
 
+#include <csignal>
 #include <cstdio>
 #include <exception>
 #include <optional>
@@ -151,6 +152,7 @@ int execute(const UsageError& error) {
 }  // namespace
 
 int main(int argc, char* argv[]) {
+  std::signal(SIGPIPE, SIG_IGN);  // a reader that goes away must not end a node or a setup halfway
   const std::vector<std::string_view> arguments(argv + 1, argv + argc);
   try {
     return std::visit([](const auto& command) { return execute(command); }, parse_command_line(arguments));

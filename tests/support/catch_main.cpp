@@ -7,9 +7,12 @@
 #include <catch2/catch.hpp>
 #endif
 
+#include <csignal>
+
 #include "skip.hpp"
 
 int main(int argc, char* argv[]) {
+  std::signal(SIGPIPE, SIG_IGN);  // tests write to peers that they have killed
   static bool has_skipped = false;
   support::leave_test_case = [] {
     has_skipped = true;

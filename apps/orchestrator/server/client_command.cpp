@@ -119,7 +119,6 @@ client::Options pointed_at(const LocalNode& node, client::Options options) {
 }  // namespace
 
 int run_client_command(const ClientCommand& command) try {
-  std::signal(SIGPIPE, SIG_IGN);
   auto options = client::parse_options(command.arguments, credential_variables());
   if (!options) return fatal(options.error().message);
   options->command = command.name;

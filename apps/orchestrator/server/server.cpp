@@ -108,7 +108,6 @@ int refuse(const std::string& lines) {
 }  // namespace
 
 int serve(const Settings& settings, const ServeOptions& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // the reader of the log may go away
   std::signal(SIGCHLD, SIG_DFL);  // the parent process may have left it ignored
   prepare_for_many_connections();
   Server server(take_notify_settings());

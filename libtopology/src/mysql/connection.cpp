@@ -18,6 +18,7 @@
 #include "mysql/blocking_calls.hpp"
 #include "mysql/received_bytes.hpp"
 #include "mysql/server_error.hpp"
+#include "mysql/without_sigpipe.hpp"
 #include "net/tasks.hpp"
 
 namespace topology::mysql {
@@ -154,7 +155,7 @@ asio::awaitable<Result<void>> Session::Connection::connect_anyhow(WithTls tls, D
 
 asio::awaitable<Result<void>> Session::Connection::connect_to(std::string host, WithTls tls, Deadline deadline) {
   shut();
-  client_ = make_client_connection();
+  client_ = make_connection_without_sigpipe();
   ConnectAttempt attempt{std::move(host), tls};
   const auto started = co_await start_connect(std::move(attempt), deadline);
   if (!started) {

@@ -1,4 +1,5 @@
 // Tests of TLS against a real server: each mode, client certificates, deadlines and loss on encrypted connections.
+#include <csignal>
 #include <string>
 
 #include "catch.hpp"
@@ -199,4 +200,18 @@ TEST_CASE("a killed server ends an encrypted connection without a signal") {
   const auto answer = loop.run((*session)->query("SELECT 1", in(5s)));
   REQUIRE_FALSE(answer);
   CHECK(answer.error().code == Errc::connection_lost);
+}
+
+TEST_CASE("a program that does not ignore SIGPIPE survives a write to a closed connection") {
+  EventLoop loop;
+  const auto options = tls_options(TlsMode::required);
+  const auto before = std::signal(SIGPIPE, SIG_DFL);
+  tls_server().server().execute("SET GLOBAL max_allowed_packet = 1048576");
+  auto session = connect(loop, options).value();
+  // The server closes the connection while the rest of the statement is being sent.
+  const auto statement = "SELECT '" + std::string(std::size_t{12} << 20U, 'x') + "'";
+  CHECK_FALSE(loop.run(session->query(statement, in(10s))));
+  session.reset();
+  CHECK(std::signal(SIGPIPE, before) == SIG_DFL);
+  tls_server().server().execute("SET GLOBAL max_allowed_packet = DEFAULT");
 }
