@@ -2,6 +2,7 @@
 #include <csignal>
 
 #include "boundary/boundary.hpp"
+#include "certificates.hpp"
 #include "topology/rewind.hpp"
 
 namespace {
@@ -9,16 +10,40 @@ namespace {
 using namespace e2e::boundary;
 using e2e::patience;
 
+std::vector<std::string> server_settings(const test::Certificate* certificate) {
+  std::vector<std::string> settings{"sync-binlog=1", "innodb-flush-log-at-trx-commit=1", "binlog-format=ROW"};
+  if (certificate != nullptr) {
+    settings.insert(settings.end(),
+                    {"ssl-cert=" + certificate->certificate_file(), "ssl-key=" + certificate->key_file()});
+  }
+  return settings;
+}
+
+// Another address for a server, from which no connection tells where it leads.
+struct Proxy {
+  explicit Proxy(const sandbox::Server& server)
+      : process({.command = {"socat",
+                             "TCP-LISTEN:" + std::to_string(port.port()) + ",bind=127.0.0.1,fork,reuseaddr,nodelay",
+                             "TCP:" + server.endpoint() + ",nodelay"}}) {
+    REQUIRE(support::wait_until([&] { return sandbox::http_request({.port = port.port()}).connected; }, patience));
+  }
+  [[nodiscard]] std::string address() const { return "127.0.0.1:" + std::to_string(port.port()); }
+
+  sandbox::PortLease port;
+  sandbox::Process process;
+};
+
+enum class Link { direct, proxies_with_tls };
+
 struct Site {
   Site(const e2e::Network& network, const std::string& alias, std::size_t first_host, sandbox::Flavour flavour,
-       const std::string& version)
-      : servers(network, e2e::WatchedCluster::available(
-                             {.alias = alias,
-                              .flavour = flavour,
-                              .first_host = first_host,
-                              .semi_sync = sandbox::SemiSync::on,
-                              .settings = {"sync-binlog=1", "innodb-flush-log-at-trx-commit=1", "binlog-format=ROW"},
-                              .version = version})) {
+       const std::string& version, const test::Certificate* certificate)
+      : servers(network, e2e::WatchedCluster::available({.alias = alias,
+                                                         .flavour = flavour,
+                                                         .first_host = first_host,
+                                                         .semi_sync = sandbox::SemiSync::on,
+                                                         .settings = server_settings(certificate),
+                                                         .version = version})) {
     const auto release = topology::parse_server_version(servers[0].query("SELECT @@version").scalar(), "");
     for (const auto& each : topology::rewind_privileges(release))
       servers[0].execute("GRANT " + each + " ON *.* TO recovery");
@@ -95,8 +120,13 @@ void check_standby_recovers(Site& west, Site& east) {
 // The client writes to the site that was published last.
 struct TwoSites {
   explicit TwoSites(sandbox::Flavour flavour, const std::string& east_version = {},
-                    const std::string& west_version = {})
-      : east(network, "east", 0, flavour, east_version), west(network, "west", 3, flavour, west_version) {
+                    const std::string& west_version = {}, Link link = Link::direct)
+      : east(network, "east", 0, flavour, east_version, link == Link::direct ? nullptr : &certificate),
+        west(network, "west", 3, flavour, west_version, link == Link::direct ? nullptr : &certificate) {
+    if (link == Link::proxies_with_tls) {
+      east_address = east_proxy.emplace(east.servers[0]).address();
+      west_address = west_proxy.emplace(west.servers[0]).address();
+    }
     east.start();
     west.start();
     REQUIRE(support::wait_until([&] { return east.published_epoch() > 0 && west.published_epoch() > 0; }, patience));
@@ -104,12 +134,12 @@ struct TwoSites {
     client.emplace(
         [this] { return (west.published_epoch() > east.published_epoch() ? west : east).published_master(); });
     REQUIRE(west.dba.gets(command("Build a standby", 0), 0, "read-only standby"));
-    REQUIRE(west.dba.sees(command("Build a standby", 1), 0, "is a read-only standby of " + east.servers[0].endpoint()));
+    REQUIRE(west.dba.sees(command("Build a standby", 1), 0, "is a read-only standby of " + east_address));
   }
 
   [[nodiscard]] Command command(const std::string& heading, std::size_t number) {
-    return with_names(guide_commands(heading).at(number), {{"east-db:3306", east.servers[0].endpoint()},
-                                                           {"west-db:3306", west.servers[0].endpoint()},
+    return with_names(guide_commands(heading).at(number), {{"east-db:3306", east_address},
+                                                           {"west-db:3306", west_address},
                                                            {"db1:3306", east.servers[0].endpoint()},
                                                            {"db2:3306", east.servers[1].endpoint()},
                                                            {"https://orc-west:3000", west.node.url()}});
@@ -126,8 +156,13 @@ struct TwoSites {
   }
 
   const e2e::Network network{6, e2e::Network::Use::loopback};
+  const test::Certificate certificate{test::Subject()};
   Site east;
   Site west;
+  std::string east_address = east.servers[0].endpoint();  // for the other site
+  std::string west_address = west.servers[0].endpoint();
+  std::optional<Proxy> east_proxy;
+  std::optional<Proxy> west_proxy;
   std::optional<e2e::Client> client;
 };
 
@@ -212,6 +247,35 @@ void check_lost_site(sandbox::Flavour flavour) {
   for (const std::size_t number : {0U, 1U}) {
     CHECK(support::wait_until([&] { return rows_of(east.servers[number]) == rows_of(west.servers[0]); }, patience));
   }
+}
+
+void check_sites_behind_proxies(sandbox::Flavour flavour) {
+  TwoSites sites(flavour, {}, {}, Link::proxies_with_tls);
+  auto& east = sites.east;
+  auto& west = sites.west;
+  const auto uses_tls = [](sandbox::Server& master) {
+    const auto status = master.query(is_mysql(master) ? "SHOW REPLICA STATUS" : "SHOW ALL REPLICAS STATUS");
+    return status.text(is_mysql(master) ? "Source_SSL_Allowed" : "Master_SSL_Allowed") == "Yes";
+  };
+  REQUIRE(follows(west.servers[0], east.servers[0]));
+  CHECK(uses_tls(west.servers[0]));
+  CHECK(west.dba.gets({"promote", "west"}, 1, "takes writes; make it read-only first"));
+  REQUIRE(east.dba.gets(sites.command("Change the site", 0), 0, "LOSSLESS"));
+  check_changed(east, west);
+  REQUIRE(follows(east.servers[2], west.servers[0]));
+  CHECK(uses_tls(east.servers[0]));
+  REQUIRE(west.dba.gets({"switch-site", "west", "east", "--source", sites.east_address, "--to-api", east.node.url()}, 0,
+                        "LOSSLESS"));
+  check_changed(west, east);
+  sites.check_no_row_is_lost();
+}
+
+TEST_CASE("Sites that see each other through proxies, with TLS, change twice without losing a row") {
+  check_sites_behind_proxies(sandbox::Flavour::mariadb);
+}
+
+TEST_CASE("MySQL sites that see each other through proxies change twice", "[.][mysql]") {
+  check_sites_behind_proxies(sandbox::Flavour::mysql);
 }
 
 TEST_CASE("A standby fails over without taking writes, and the site changes twice without losing a row") {

@@ -100,8 +100,8 @@ struct Ports {
   // True when commands ran. An error of a hook before the promotion refuses the takeover.
   std::function<boost::asio::awaitable<Result<bool>>(HookMoment, const Report&)> run_hooks{};
   std::function<boost::asio::awaitable<Result<void>>(InstanceKey master)> publish{};
-  // A takeover has replaced the master, or gives up a candidate that may be writable; or a rebuild is about to
-  // replace the data. Returns when that is stored.
+  // A takeover has replaced the master, or gives up a candidate that may be writable; a standby has left its source; or
+  // a rebuild is about to replace the data. Returns when that is stored.
   std::function<boost::asio::awaitable<Result<void>>(const Report&)> record{};
   std::shared_ptr<Handle> handle = std::make_shared<Handle>();
   // Whether run_hooks would run commands. If it is empty, a takeover prepares for them, which lengthens its window.

@@ -50,6 +50,7 @@ class StandbyPromotion {
       co_return done;
     }
     add_verdict();
+    co_await record();
     done = co_await change_role(operation_, master_);
     if (!done) {
       co_return explained(done.error(), "the cluster is no longer a standby, but {} is still read-only", master_.key());
@@ -63,7 +64,6 @@ class StandbyPromotion {
       report.warnings.push_back(
           format("semi-sync is off on {}, so a failover may lose commits; see status", master_.key()));
     }
-    report.successor = master_.key();
     report.message = format("{} {} writes, and no longer replicates from {}", master_.key(),
                             is_dry_run() ? "would take" : "takes", source_.server);
     co_return done;
@@ -272,6 +272,19 @@ class StandbyPromotion {
       done = done ? changed : done;
     }
     co_return done;
+  }
+
+  // Before the first write: the next leader would make the master writable, but would not know the verdict.
+  boost::asio::awaitable<void> record() {
+    auto& report = operation_.report;
+    report.successor = master_.key();
+    if (is_dry_run() || !operation_.ports.record) {
+      co_return;
+    }
+    const auto recorded = co_await operation_.ports.record(report);
+    if (!recorded) {
+      report.errors.push_back("the promotion cannot be recorded: " + recorded.error().context);
+    }
   }
 
   // See Report::loses_data.

@@ -5,6 +5,7 @@
 #include "policy/destroyed_gtids.hpp"
 #include "supervisor/fence/fence_list.hpp"
 #include "supervisor/operations/planned_operations.hpp"
+#include "supervisor/operations/promotion_record.hpp"
 #include "supervisor/recovery/history.hpp"
 #include "supervisor/recovery/recovery_hooks.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -138,6 +139,12 @@ void PlannedOperations::connect(Job& job, operations::Ports& ports) {
     };
     return run_operation_hooks(port, moment, operation_hook_values(job.request, *topology), show);
   };
+  if (job.row.kind == operations::Kind::promote) {
+    const auto source = context_.keeper->outside_source(job.request.instance).value_or(OutsideSource()).server;
+    ports.record = [this, &job, source](const operations::Report& report) {
+      return record_promotion(context_, job.request, report, source);
+    };
+  }
   if (job.is_rebuild()) {
     ports.record = [this, &job](const operations::Report& report) {
       return record_rebuild(job.request, report.saved_to, report.destroyed, std::nullopt);

@@ -13,7 +13,6 @@
 #include "policy/restored_cluster.hpp"
 #include "supervisor/fence/last_master.hpp"
 #include "supervisor/fence/rejoin_options.hpp"
-#include "supervisor/operations/promotion_record.hpp"
 #include "supervisor/operations/takeover_record.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -293,7 +292,6 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
       context_.activities.record_change(server).is_in_progress = is_in_progress;
     }
   };
-  const auto source = context_.keeper->outside_source(job.request.instance).value_or(OutsideSource()).server;
   set_in_progress(true);
   if (!is_resumed) {
     report = co_await perform(job, std::move(options), std::move(ports));
@@ -325,10 +323,6 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     unlock(job);
   }
   auto ran = Result<bool>(false);
-  if (job.row.kind == operations::Kind::promote && !is_resumed && report.end == operations::End::done) {
-    const auto recorded = co_await record_promotion(context_, job.request, report, source);
-    ran = recorded ? ran : operations::explained(recorded.error(), "the promotion cannot be recorded");
-  }
   if (takeover && takeover->is_recorded()) {
     job.result.recovery_uid = job.uid;
     ran = co_await takeover->run_post_hooks();
