@@ -185,6 +185,15 @@ asio::awaitable<OperationResult> PlannedOperations::run(operations::Request requ
   if (operations::find_operation(request.operation) == nullptr) {
     co_return refusal_of(make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation)));
   }
+  // If it waited, it would replace the data of the finished replica again.
+  const auto is_same_rebuild = [&](const JobPtr& other) {
+    return other->is_rebuild() && other->request.instance == request.instance && !other->has_returned &&
+           other->stage != Job::Stage::interrupted;
+  };
+  if (request.operation == "rebuild" && std::ranges::any_of(jobs_, is_same_rebuild)) {
+    co_return refusal_of(
+        refusal(Refusal::busy, "{} is being rebuilt already; status shows the progress", request.instance));
+  }
   const auto job = jobs_.emplace_back(std::make_shared<Job>(context_.executor, context_.store, std::move(request)));
   job->automatic = std::move(automatic);
   spawn(job);
