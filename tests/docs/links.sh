@@ -44,9 +44,9 @@ for page in lib*/README.md; do
   sed -n '/^```cpp$/,/^```$/p' "$page" | sed '1d; $d' | diff - "$example" || report "$page" "a true copy of $example"
 done
 
-# The pages that today's messages and comments name, and those of earlier releases.
+# The pages that today's messages and comments name.
 while IFS=: read -r origin link; do
   check "$origin" "$link"
 done < <(grep -rIoE --exclude-dir=node_modules 'docs/(tutorial|how-to|explanation|reference|develop)/[a-z0-9/-]+\.md(#[a-z0-9-]+)?' \
-  apps lib*/ examples scripts dev docs/monitoring tests/docs/released_links.txt)
+  apps lib*/ examples scripts dev docs/monitoring)
 exit "$broken"

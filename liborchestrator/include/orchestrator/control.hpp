@@ -109,10 +109,10 @@ class Control {
   Pending<topology::operations::Report> dry_run(const std::same_as<topology::Action> auto& action) {
     return act(action, ActionMode::dry_run);
   }
-  // A takeover from the cluster's current master. Errors: those of run(); not_found from a leader of release 0.4.
+  // A takeover from the cluster's current master. Errors: those of run().
   Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {});
   // The cluster's master, and each successor, replicates from a server outside the cluster, which is given as
-  // "host:port". Errors of these three: those of run(); refused while the group has a node of an earlier release.
+  // "host:port". Errors of these three: those of run().
   Pending<topology::operations::Report> set_source(std::string_view cluster, std::string_view source,
                                                    const SourceOptions& options = {});
   Pending<topology::operations::Report> remove_source(std::string_view cluster, const SourceOptions& options = {});
@@ -148,7 +148,7 @@ class Control {
   Pending<void> enable_recoveries();
 
   // Recovers the cluster automatically, whatever the filters say, until unprotect(). An option that is left out stays
-  // as it is. Errors of these five: not_found; refused while the group has a node of release 0.4.
+  // as it is. Errors of these five: not_found.
   Pending<void> protect(std::string_view cluster, ProtectOptions options = {});
   Pending<void> unprotect(std::string_view cluster);
   // Nothing in the cluster is recovered or repaired automatically for that long. Old masters stay fenced.
@@ -193,8 +193,9 @@ class Control {
 
   // Makes a running server a replica of the cluster's master, with the master's accounts and settings, as
   // `orchestrator add-replica` does. The callback is that of run(). Needs the role admin. The password travels to the
-  // leader, so use https. After an error the call can be repeated, and continues where it has stopped.
-  // Errors: not_found, also from a leader of release 0.6; refused, failed.
+  // leader, so use https. After an error the call can be repeated, and continues where it has stopped; while
+  // the copy runs, that fails.
+  // Errors: not_found; refused, failed.
   Pending<ReplicaPlan> add_replica(std::string_view cluster, Key server, const ReplicaOptions& options,
                                    OnStep on_step = {});
 
@@ -204,7 +205,6 @@ class Control {
   // a rebuild or an attach_replica comes next. Errors: not_found, failed; refused if it belongs to another cluster.
   Pending<void> begin_joining(std::string_view cluster, Key server);
   // Has the node check that it could copy the donor to the server, which need not be known. Needs the role operator.
-  // Errors of these two: also not_found from a node of release 0.6.
   Pending<CopyCheck> check_copy(Key donor, Key server);
 
   // Errors of all that follow: not_found.

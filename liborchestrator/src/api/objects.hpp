@@ -40,11 +40,9 @@ struct MemberStatus {
   std::string http_error{};  // why it does not answer there; "" when it does, or has not been asked
   bool is_low_on_space = false;
   // The leader finds these out.
-  std::string other_settings{};     // the keys in which it differs from the leader, separated by commas
-  std::string login_error{};        // of a database server that refuses it
-  bool has_previous_login = false;  // which that server accepts
-  bool is_earlier_release = false;
-  bool ignores_sources = false;         // its release would drop a declaration of set-source
+  std::string other_settings{};         // the keys in which it differs from the leader, separated by commas
+  std::string login_error{};            // of a database server that refuses it
+  bool has_previous_login = false;      // which that server accepts
   std::string expiring_certificates{};  // see describe_expiring()
 };
 

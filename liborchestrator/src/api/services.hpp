@@ -166,8 +166,6 @@ struct ApiServices {
   };
   // Checks the configuration on all nodes, then reloads them, with the rights of this request. May be empty.
   std::function<boost::asio::awaitable<Reloaded>(const http::Request&)> reload_nodes{};
-  // Brings what group() says of the other nodes' settings and releases up to date. May be empty.
-  std::function<boost::asio::awaitable<void>()> compare_nodes{};
   // Runs RebuildCheckProcesses on this node. May be empty.
   std::function<boost::asio::awaitable<CopyCheck>(topology::InstanceKey donor, topology::InstanceKey server)>
       check_copy{};

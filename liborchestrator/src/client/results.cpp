@@ -229,9 +229,6 @@ void decode(const json::value& from, RecoverResult& result) {
             .errors = texts_at(report, "Errors"),
             .tree = text_at(report, "Tree")};
   decode(field(report, "Statements"), result.statements);
-  if (report.is_null() && result.message.find(", with errors: ") != std::string::npos) {
-    result.errors = {result.message};  // from an earlier release
-  }
 }
 
 void decode(const json::value& from, topology::supervisor::RunningOperation& operation) {

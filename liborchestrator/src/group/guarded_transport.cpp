@@ -54,7 +54,7 @@ asio::awaitable<Result<std::string>> GuardedTransport::request(std::string addre
       }
     } else if (is_outcome_unknown(other.error())) {
       co_return make_error(Errc::timeout, other.error().context);  // the request itself was not sent
-    } else if (other.error().code != Errc::incompatible) {         // an older release cannot be checked
+    } else {
       co_return other.error();
     }
   }

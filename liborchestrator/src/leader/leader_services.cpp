@@ -192,10 +192,7 @@ topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_ex
     }
     return key;
   };
-  result.describe = [hostname = result.hostname](const topology::Finding& finding) {
-    return api::analysis_json(finding, {.now = std::chrono::system_clock::now(), .hostname = hostname});
-  };
-  result.describe_order = [hostname = result.hostname](const topology::Finding& finding, const auto& order) {
+  result.describe = [hostname = result.hostname](const topology::Finding& finding, const auto& order) {
     return api::analysis_json(finding, {.now = std::chrono::system_clock::now(), .hostname = hostname, .order = order});
   };
   result.hold = [self = weak_from_this()] { return self.lock(); };

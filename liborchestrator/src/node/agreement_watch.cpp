@@ -56,7 +56,7 @@ std::string AgreementWatch::own_report() const {
   boost::json::object report;
   report["Settings"] = boost::json::value_from(own_settings_);
   report["ExpiringCertificates"] = parts_.health.expiring_certificates();
-  report["OutsideSources"] = "kept";
+  report["OutsideSources"] = "kept";  // without it, a leader of 0.7 refuses set-source
   report["Ports"] = port_names(parts_.configuration.ports.get());
   for (const auto& refused : parts_.monitor.refused_logins()) {
     if (!refused.is_silent) report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
@@ -95,7 +95,6 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
   }
   status.login_error = error.value_or(text_in(document, "/NewLoginError").value_or(""));
   status.has_previous_login = !error;
-  status.ignores_sources = !text_in(document, "/OutsideSources");
   status.expiring_certificates = text_in(document, "/ExpiringCertificates").value_or("");
 }
 
@@ -112,7 +111,6 @@ asio::awaitable<void> AgreementWatch::compare() {
       const auto answer = co_await parts_.voters.send(member.name, std::move(question));
       if (answer) {
         take_report(member.name, answer->body);
-        members_[member.name].is_earlier_release = answer->status == 404;
       }
     }
   }
@@ -130,7 +128,6 @@ asio::awaitable<std::string> AgreementWatch::order(std::string member, std::stri
   }
   const auto answer = co_await parts_.voters.send(member, std::move(question));
   if (!answer) co_return std::string("it does not answer; see raft-status");
-  if (answer->status == 404) co_return std::string("it runs an earlier release; use systemctl reload on each node");
   co_return answer->status == 200
       ? ""
       : text_in(parsed_or_null(answer->body), "/Message").value_or(fmt::format("HTTP status {}", answer->status));

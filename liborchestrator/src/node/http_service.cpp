@@ -82,7 +82,6 @@ std::shared_ptr<const api::ApiServices> HttpService::make_services() {
   services.settings = [this] { return settings_; };
   services.group = [this] { return parts_.health.group_status(); };
   services.reload_nodes = [this](const http::Request& request) { return agreement_.reload_nodes(request); };
-  services.compare_nodes = [this] { return agreement_.compare(); };
   services.check_copy = std::bind_front(&HttpService::check_copy, this);
   services.prepare_replica = std::bind_front(&HttpService::prepare_replica, this);
   services.restoration = [this] { return parts_.state.restoration(); };

@@ -77,8 +77,6 @@ void adopt_agreement(api::MemberStatus& member, const api::MemberStatus& seen) {
   member.login_error = seen.login_error;
   member.expiring_certificates = seen.expiring_certificates;
   member.has_previous_login = seen.has_previous_login;
-  member.is_earlier_release = seen.is_earlier_release;
-  member.ignores_sources = seen.ignores_sources;
 }
 
 // The two lists differ for a moment after a change of membership.

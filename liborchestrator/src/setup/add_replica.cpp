@@ -227,12 +227,8 @@ class AddReplica final : public Plan::Work {
         missing->size() > most_names ? fmt::format(" and {} more", missing->size() - most_names) : "");
   }
 
-  // A leader of an earlier release lacks the call, and shows the server as a cluster until it replicates.
   Result<void> begin_joining() {
-    const auto joined = blocking(installation_.node->begin_joining(wanted_.cluster, wanted_.server));
-    return joined || joined.error().code != ControlErrc::not_found
-               ? outcome_of(joined)
-               : outcome_of(blocking(installation_.node->discover(wanted_.server)));
+    return outcome_of(blocking(installation_.node->begin_joining(wanted_.cluster, wanted_.server)));
   }
 
   Result<void> add_steps(Filling filling, const Steps& settings) {

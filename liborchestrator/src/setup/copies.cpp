@@ -39,9 +39,8 @@ std::string find_copy_obstacle(Cluster& cluster, const Options& options, const I
   if (!installation.node) {
     return {};
   }
-  // A node of an earlier release lacks the call, and checks just before it copies.
   const auto check = blocking(installation.node->check_copy(donor, server));
-  return check ? check->failure : check.error().code == ControlErrc::not_found ? "" : check.error().message;
+  return check ? check->failure : check.error().message;
 }
 
 std::string describe_ssh_preparation(const std::vector<InstanceKey>& servers) {

@@ -130,30 +130,6 @@ asio::awaitable<Result<std::size_t>> ServerControl::end_client_sessions(Deadline
   return without_throwing(end_clients(*backend_, deadline));
 }
 
-asio::awaitable<Result<void>> ServerControl::stop_receiver(const std::string& channel, Deadline deadline) {
-  return apply(StopThreads{channel, ReplicationThreads::receiver}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::start_receiver(const std::string& channel, Deadline deadline) {
-  return apply(StartThreads{channel, ReplicationThreads::receiver}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::stop_applier(const std::string& channel, Deadline deadline) {
-  return apply(StopThreads{channel, ReplicationThreads::applier}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::start_applier(const std::string& channel, Deadline deadline) {
-  return apply(StartThreads{channel, ReplicationThreads::applier}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::stop_replication(const std::string& channel, Deadline deadline) {
-  return apply(StopThreads{channel}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::kill_applier(Deadline deadline) {
-  return apply(KillApplier(), deadline);
-}
-asio::awaitable<Result<void>> ServerControl::forget_source(const std::string& channel, Deadline deadline) {
-  return apply(ForgetSource{channel}, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::make_writable(Deadline deadline) {
-  return apply(SetWriteAccess{WriteAccess::writable}, deadline);
-}
 asio::awaitable<Result<void>> ServerControl::make_read_only(Deadline deadline) {
   return apply(SetWriteAccess{WriteAccess::super_read_only}, deadline);
 }
@@ -162,9 +138,6 @@ asio::awaitable<Result<void>> ServerControl::persist_role(Deadline deadline) {
 }
 asio::awaitable<Result<void>> ServerControl::set_semi_sync_source(SemiSyncSource source, Deadline deadline) {
   return apply(source, deadline);
-}
-asio::awaitable<Result<void>> ServerControl::set_semi_sync_replica(bool enabled, Deadline deadline) {
-  return apply(SemiSyncReplica{enabled}, deadline);
 }
 asio::awaitable<Result<void>> ServerControl::end_session(std::uint64_t connection_id, Deadline deadline) {
   return apply(EndSession{connection_id}, deadline);

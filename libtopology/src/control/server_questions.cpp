@@ -59,17 +59,6 @@ Answer<TransactionSet> logged_before(ControlBackend& backend, std::string file, 
                                   version.is_mariadb() ? rows->row(0).text(std::size_t{0}) : rows->row(0).text("Info"));
 }
 
-Answer<TransactionSet> purged_of(ControlBackend& backend, Deadline deadline) {
-  auto question = binary_logs_statement();
-  const auto rows = co_await ask_one(backend, std::move(question), deadline);
-  if (!rows || rows->empty()) {
-    co_return rows ? Result<TransactionSet>() : Result<TransactionSet>(rows.error());
-  }
-  std::string oldest(rows->row(0).text(std::size_t{0}));
-  auto purged = co_await logged_before(backend, std::move(oldest), deadline);
-  co_return purged;
-}
-
 Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline deadline) {
   // MASTER_GTID_WAIT looks at gtid_slave_pos only and would wait for ever for what was written here.
   if (backend.server.version.is_mariadb() && wanted.coordinates.empty()) {
@@ -368,9 +357,6 @@ Answer<ServerState> ServerControl::read_state(Deadline deadline) {
 }
 Answer<BinlogCoordinates> ServerControl::read_log_position(Deadline deadline) {
   return without_throwing(backend_->read_log_position(deadline));
-}
-Answer<TransactionSet> ServerControl::read_purged(Deadline deadline) {
-  return without_throwing(purged_of(*backend_, deadline));
 }
 Answer<bool> ServerControl::is_commit_blocked(Deadline deadline) {
   return without_throwing(backend_->is_commit_blocked(deadline));

@@ -177,10 +177,8 @@ bool is_settled(const std::vector<RecoveryStep>& steps, const DeposedMaster& mas
   });
 }
 
-recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMaster& master) {
-  recovery::RejoinRequest request;
-  request.old_master = master.key;
-  request.new_master = master.successor;
+operations::Request rejoin_request(const Topology& topology, const DeposedMaster& master) {
+  operations::Request request("rejoin", master.key, master.successor);
   request.siblings = master.followers;
   request.tls = master.successor_tls;
   request.channel_options = master.successor_options;
@@ -191,10 +189,10 @@ recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMa
   }
   const auto present = topology.writable_master(topology.cluster_of(topology.node(*successor)));
   if (present && topology.node(*present).key() != master.key) {
-    request.new_master = topology.node(*present).key();
+    request.destination = topology.node(*present).key();
   }
   std::vector<InstanceKey> replicas;
-  for (const auto index : topology.node(*topology.find(request.new_master)).replicas) {
+  for (const auto index : topology.node(*topology.find(*request.destination)).replicas) {
     const auto& node = topology.node(index);
     if (node.key() != master.key && node.observation->check.last_check_valid) {
       replicas.push_back(node.key());

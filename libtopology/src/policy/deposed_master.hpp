@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "topology/operations/request.hpp"
 #include "topology/recovery/journal.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/server_identity.hpp"
@@ -107,6 +108,6 @@ using StepsOf = std::function<std::vector<RecoveryStep>(const std::string& uid)>
 
 // Whom the old master should follow, and whose settings it gets: the successor or, when people have put another master
 // in its place since, that one. Pure.
-[[nodiscard]] recovery::RejoinRequest rejoin_request(const Topology& topology, const DeposedMaster& master);
+[[nodiscard]] operations::Request rejoin_request(const Topology& topology, const DeposedMaster& master);
 
 }  // namespace topology::supervisor

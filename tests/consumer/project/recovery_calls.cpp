@@ -1,14 +1,12 @@
 // The calls that change servers, to a port where nobody is.
 #include <chrono>
 #include <topology/mysql/server_control.hpp>
-#include <topology/recovery/rejoin.hpp>
 
 #include "calls.hpp"
 
 namespace {
 
 using topology::InstanceKey;
-using topology::mysql::ConnectOptions;
 
 boost::asio::awaitable<int> change() {
   const auto executor = co_await boost::asio::this_coro::executor;
@@ -16,10 +14,7 @@ boost::asio::awaitable<int> change() {
   const InstanceKey key{"127.0.0.1", 1};
   const auto control = co_await topology::mysql::ServerControl::connect(
       executor, {.server = key, .credentials = {.user = "root", .password = "with-a-very-long-password"}}, end);
-  const int wrong = expect(control.has_error(), "a control session in braces");
-  const auto options = [](const InstanceKey& server) { return ConnectOptions{server, {}, {}}; };
-  const auto report = co_await topology::recovery::rejoin({key, {"127.0.0.1", 1}}, {.connect_options = options});
-  co_return wrong + expect(report.has_error(), "rejoin in braces");
+  co_return expect(control.has_error(), "a control session in braces");
 }
 
 }  // namespace

@@ -137,14 +137,14 @@ TEST_CASE("a parameter that an operation would ignore changes nothing") {
   for (const std::string path :
        {"relocate-replicas/db1/3306/db2/3306?patern=db3", "relocate-replicas/db1/3306/db2/3306?Pattern=db3",
         "stop-replica/db2/3306?chanel=a", "stop-replica/db2/3306?q=a", "delay-replication/db2/3306/60?value=6",
-        "stop-replica/db2/3306?dry-run=false&dryRun=true", "rejoin/db1/3306?dry-rn=true"}) {
+        "stop-replica/db2/3306?dry-run=false&dryRun=true", "rejoin/db1/3306?ticket=7"}) {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + path).status == 500);
   }
   CHECK(fixture.port.orders.empty());
   CHECK_THAT(fixture.get("/api/move-up-replicas/db2/3306?patern=a").body, Contains("'patern'") && Contains("pattern,"));
   for (const std::string path : {"relocate-replicas/db1/3306/db2/3306?pattern=&_=1700000000", "stop-replica/db2/3306?",
-                                 "purge-binary-logs/db1/3306/bin.000002?force=true", "rejoin/db1/3306?ticket=7"}) {
+                                 "purge-binary-logs/db1/3306/bin.000002?force=true"}) {
     CAPTURE(path);
     CHECK(fixture.get("/api/" + path).status == 200);
   }

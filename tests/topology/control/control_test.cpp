@@ -30,16 +30,16 @@ void hand_over(Controlled& from, Controlled& to, Controlled& sibling, const topo
   const auto channel = to.state().channels.at(0);
   from.must(from->make_read_only(soon()));
   to.must(to->wait_until_applied(from.state().executed, soon()));
-  to.must(to->stop_replication("", soon()));
-  to.must(to->make_writable(soon()));
-  to.must(to->forget_source("", soon()));
+  to.must(to->apply(topology::mysql::StopThreads{""}, soon()));
+  to.must(to->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
+  to.must(to->apply(topology::mysql::ForgetSource{""}, soon()));
   SourceChange change;
   change.source = new_primary;
-  sibling.must(sibling->change_source(change, soon()));
+  sibling.must(sibling->apply(change, soon()));
   change.positioning = Positioning::former_primary;
   change.credentials = test::credentials_of(sandbox::replication_account());
   change.tls = channel.tls;
-  from.must(from->change_source(change, soon()));
+  from.must(from->apply(change, soon()));
 }
 
 }  // namespace
@@ -78,7 +78,7 @@ TEST_CASE("a channel is made, changed and forgotten without touching the others,
   const auto before = replica.state();
   REQUIRE(before.channels.size() == 2);
   const auto& kept = before.channels[0];
-  replica.must(replica->forget_source(before.channels[1].name, soon()));
+  replica.must(replica->apply(topology::mysql::ForgetSource{before.channels[1].name}, soon()));
   CHECK(replica.state().channels.size() == 1);
 
   SourceChange change;
@@ -86,14 +86,16 @@ TEST_CASE("a channel is made, changed and forgotten without touching the others,
   change.source = before.channels[1].source;
   change.credentials = test::credentials_of(sandbox::replication_account());
   change.tls = before.channels[1].tls;
-  replica.must(replica->change_source(change, soon()));
-  replica.must(replica->stop_receiver(change.channel, soon()));
-  replica.must(replica->start_receiver(change.channel, soon()));
+  replica.must(replica->apply(change, soon()));
+  replica.must(replica->apply(
+      topology::mysql::StopThreads{change.channel, topology::mysql::ReplicationThreads::receiver}, soon()));
+  replica.must(replica->apply(
+      topology::mysql::StartThreads{change.channel, topology::mysql::ReplicationThreads::receiver}, soon()));
   const auto is_running = [&](const topology::ReplicationChannel& channel) {
     return channel.name == change.channel && channel.source == change.source && channel.is_replicating();
   };
   CHECK(support::wait_until([&] { return std::ranges::any_of(replica.state().channels, is_running); }, 10s));
-  replica.must(replica->forget_source(change.channel, soon()));
+  replica.must(replica->apply(topology::mysql::ForgetSource{change.channel}, soon()));
   const auto after = replica.state();
   REQUIRE(after.channels.size() == 1);
   CHECK(after.channels[0].name == kept.name);
@@ -114,8 +116,8 @@ TEST_CASE("a MySQL replica that applies later keeps what it received when its so
   const auto written = primary.state().executed;
   REQUIRE(support::wait_until([&] { return delayed.state().received.contains(written); }, 20s));
   CHECK_FALSE(delayed.state().executed.contains(written));
-  delayed.must(delayed->stop_receiver("", soon()));
-  delayed.must(delayed->change_source(change_to(servers[1]), soon()));
+  delayed.must(delayed->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
+  delayed.must(delayed->apply(change_to(servers[1]), soon()));
   CHECK(delayed.state().received.contains(written));
   CHECK_FALSE(delayed.state().executed.contains(written));
   CHECK(delayed.state().channels.at(0).source == test::key_of(servers[1]));
@@ -125,7 +127,7 @@ TEST_CASE("a MySQL replica that applies later keeps what it received when its so
   servers[2].execute("CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 0");
   servers[2].execute("START REPLICA SQL_THREAD");
   delayed.must(delayed->wait_until_applied(written, soon()));
-  delayed.must(delayed->change_source(change_to(servers[0]), soon()));
+  delayed.must(delayed->apply(change_to(servers[0]), soon()));
 }
 
 // The last one: it kills the primary.
@@ -138,8 +140,8 @@ TEST_CASE("a frozen replica applies what it received and takes the lost primary'
   servers[0].kill();
   load.stop();
 
-  first.must(first->stop_receiver("", soon()));
-  second.must(second->stop_receiver("", soon()));
+  first.must(first->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
+  second.must(second->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
   // Without semi-sync either one may have received more.
   const bool first_wins = first.state().received.contains(second.state().received);
   auto& candidate = first_wins ? first : second;
@@ -157,9 +159,9 @@ TEST_CASE("a frozen replica applies what it received and takes the lost primary'
   const auto drained = candidate.state();
   CHECK(drained.executed == frozen.received);
 
-  candidate.must(candidate->stop_replication("", soon()));
-  candidate.must(candidate->make_writable(soon()));
-  candidate.must(candidate->forget_source("", soon()));
+  candidate.must(candidate->apply(topology::mysql::StopThreads{""}, soon()));
+  candidate.must(candidate->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
+  candidate.must(candidate->apply(topology::mysql::ForgetSource{""}, soon()));
   const auto promoted = candidate.state();
   CHECK_FALSE(promoted.read_only);
   CHECK_FALSE(promoted.super_read_only);
@@ -168,7 +170,7 @@ TEST_CASE("a frozen replica applies what it received and takes the lost primary'
 
   const int rows = test::rows_of(new_primary);
   WriteLoad more(new_primary);
-  sibling.must(sibling->change_source(change_to(new_primary), soon()));
+  sibling.must(sibling->apply(change_to(new_primary), soon()));
   REQUIRE(support::wait_until([&] { return more.acknowledged() > 50; }, 20s));
   more.stop();
   sibling.must(sibling->wait_until_applied(candidate.state().executed, soon()));

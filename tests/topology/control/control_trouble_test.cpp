@@ -43,22 +43,23 @@ TransactionSet distant_transactions() {
 
 // Every call that changes something, on a replica that ends as it was.
 void change_everything(Controlled& replica, const sandbox::Server& source) {
-  replica.must(replica->stop_receiver("", soon()));
-  replica.must(replica->start_receiver("", soon()));
-  replica.must(replica->stop_applier("", soon()));
-  replica.must(replica->start_applier("", soon()));
-  replica.must(replica->set_semi_sync_replica(true, soon()));
+  replica.must(replica->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
+  replica.must(
+      replica->apply(topology::mysql::StartThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
+  replica.must(replica->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::applier}, soon()));
+  replica.must(replica->apply(topology::mysql::StartThreads{"", topology::mysql::ReplicationThreads::applier}, soon()));
+  replica.must(replica->apply(topology::mysql::SemiSyncReplica{true}, soon()));
   replica.must(replica->set_semi_sync_source({.enabled = true, .wait_for_replica_count = 1}, soon()));
   replica.must(replica->set_semi_sync_source({}, soon()));
-  replica.must(replica->make_writable(soon()));
+  replica.must(replica->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   replica.must(replica->make_read_only(soon()));
   replica.must(replica->wait_until_applied(replica.state().executed, soon()));
   auto change = change_to(source);
   change.tls = replica.state().channels.at(0).tls;
-  replica.must(replica->stop_replication("", soon()));
-  replica.must(replica->forget_source("", soon()));
+  replica.must(replica->apply(topology::mysql::StopThreads{""}, soon()));
+  replica.must(replica->apply(topology::mysql::ForgetSource{""}, soon()));
   change.credentials = test::credentials_of(sandbox::replication_account());
-  replica.must(replica->change_source(change, soon()));
+  replica.must(replica->apply(change, soon()));
 }
 
 }  // namespace
@@ -70,7 +71,8 @@ TEST_CASE("a missing privilege is named, and an account with exactly the named o
   REQUIRE(servers.wait_caught_up(servers.master(), 20s));
   {
     Controlled replica(servers[1], account);
-    const auto refused = replica.run(replica->stop_receiver("", soon()));
+    const auto refused = replica.run(
+        replica->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
     REQUIRE_FALSE(refused);
     INFO(refused);
     CHECK(refused.error().code == Errc::access_denied);
@@ -101,18 +103,21 @@ TEST_CASE("what is so already stays so") {
   Controlled replica(servers[1]);
   Controlled primary(servers[0]);
   for (int time = 0; time < 2; ++time) {
-    replica.must(replica->stop_receiver("", soon()));
+    replica.must(
+        replica->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
   }
   for (int time = 0; time < 2; ++time) {
-    replica.must(replica->start_receiver("", soon()));
-    replica.must(replica->start_applier("", soon()));
+    replica.must(
+        replica->apply(topology::mysql::StartThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
+    replica.must(
+        replica->apply(topology::mysql::StartThreads{"", topology::mysql::ReplicationThreads::applier}, soon()));
     replica.must(replica->make_read_only(soon()));
-    primary.must(primary->make_writable(soon()));
-    primary.must(primary->stop_replication("", soon()));
-    primary.must(primary->stop_replication("no such channel", soon()));
-    primary.must(primary->forget_source("", soon()));
-    primary.must(primary->forget_source("no such channel", soon()));
-    replica.must(replica->change_source(change_to(servers[0]), soon()));
+    primary.must(primary->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
+    primary.must(primary->apply(topology::mysql::StopThreads{""}, soon()));
+    primary.must(primary->apply(topology::mysql::StopThreads{"no such channel"}, soon()));
+    primary.must(primary->apply(topology::mysql::ForgetSource{""}, soon()));
+    primary.must(primary->apply(topology::mysql::ForgetSource{"no such channel"}, soon()));
+    replica.must(replica->apply(change_to(servers[0]), soon()));
   }
   CHECK(support::wait_until([&] { return replica.state().channels.at(0).is_replicating(); }, 10s));
 }
@@ -122,17 +127,17 @@ TEST_CASE("a change that cannot succeed is refused before replication is stopped
   Controlled replica(servers[1]);
   Controlled primary(servers[0]);
   topology::mysql::SourceChange nowhere;
-  const auto no_source = replica.run(replica->change_source(nowhere, soon()));
+  const auto no_source = replica.run(replica->apply(nowhere, soon()));
   REQUIRE_FALSE(no_source);
   CHECK(no_source.error().code == Errc::invalid_argument);
   auto two_lines = change_to(servers[0]);
   two_lines.credentials = Credentials{"repl", "hush\nhush"};
-  const auto broken = replica.run(replica->change_source(two_lines, soon()));
+  const auto broken = replica.run(replica->apply(two_lines, soon()));
   REQUIRE_FALSE(broken);
   CHECK(broken.error().code == Errc::invalid_argument);
   CHECK_FALSE(mentions(broken.error(), "hush"));
   CHECK(replica.state().channels.at(0).is_replicating());
-  const auto unknown_account = primary.run(primary->change_source(change_to(servers[1]), soon()));
+  const auto unknown_account = primary.run(primary->apply(change_to(servers[1]), soon()));
   REQUIRE_FALSE(unknown_account);
   CHECK(unknown_account.error().code == Errc::invalid_argument);
   CHECK(primary.state().channels.empty());
@@ -143,13 +148,13 @@ TEST_CASE("a password is in no error") {
   Controlled primary(servers[0]);
   auto change = change_to(servers[1]);
   change.credentials = Credentials{"repl", "hush" + std::string(200, '!')};
-  const auto refused = primary.run(primary->change_source(change, soon()));
+  const auto refused = primary.run(primary->apply(change, soon()));
   REQUIRE_FALSE(refused);
   INFO(refused);
   CHECK(mentions(refused.error(), "CHANGE "));
   CHECK(mentions(refused.error(), servers[0].endpoint()));
   CHECK_FALSE(mentions(refused.error(), "hush"));
-  primary.must(primary->forget_source("", soon()));
+  primary.must(primary->apply(topology::mysql::ForgetSource{""}, soon()));
 }
 
 TEST_CASE("waiting for transactions ends at the deadline, and the session lives on") {
@@ -223,7 +228,8 @@ TEST_CASE("a successor ends its predecessor's session") {
   Controlled predecessor(pair()[1]);
   Controlled successor(pair()[1]);
   successor.must(successor->end_session(predecessor->connection_id(), soon()));
-  const auto too_late = predecessor.run(predecessor->make_writable(soon()));
+  const auto too_late = predecessor.run(
+      predecessor->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   REQUIRE_FALSE(too_late);
   CHECK(too_late.error().code == Errc::connection_lost);
   CHECK(successor.state().read_only);
@@ -243,7 +249,7 @@ TEST_CASE("clients' sessions end before read-only; replicas and the own account 
   CHECK(*ended == 1);
   load.wait_until_refused();
   other.must(other->make_read_only(soon()));
-  other.must(other->make_writable(soon()));
+  other.must(other->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   CHECK(sandbox::replication_runs(servers[1]));
   // KILL only marks a session, which leaves the list a moment later.
   const auto clients = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'app'";
@@ -273,7 +279,8 @@ TEST_CASE("a server that dies while it works ends the session, and the next call
   CHECK_FALSE(control->is_alive());
   CHECK(control->connection_id() == id);
   const auto start = test::Clock::now();
-  const auto again = control.run(control->make_writable(soon()));
+  const auto again =
+      control.run(control->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   REQUIRE_FALSE(again);
   CHECK(again.error().code == Errc::connection_lost);
   CHECK(test::Clock::now() - start < 1s);
@@ -291,7 +298,8 @@ TEST_CASE("a frozen server costs no more than the deadline, and a caller may giv
   Controlled cancelled(servers[0]);
   servers[0].freeze();
   const auto start = test::Clock::now();
-  const auto result = late.run(late->make_writable(in(500ms)));
+  const auto result =
+      late.run(late->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, in(500ms)));
   CHECK(test::Clock::now() - start < 2s);
   REQUIRE_FALSE(result);
   INFO(result);
@@ -301,7 +309,8 @@ TEST_CASE("a frozen server costs no more than the deadline, and a caller may giv
   CHECK(mentions(result.error(), "SET GLOBAL read_only = 0"));
 
   boost::asio::cancellation_signal signal;
-  const auto given_up = cancelled.run_cancelled(cancelled->make_writable(soon()), signal, 200ms);
+  const auto given_up = cancelled.run_cancelled(
+      cancelled->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()), signal, 200ms);
   REQUIRE_FALSE(given_up);
   CHECK(given_up.error().code == Errc::canceled);
   CHECK_FALSE(cancelled->is_alive());
@@ -316,7 +325,7 @@ TEST_CASE("a semi-synchronous receiver leaves a frozen primary within seconds, a
   CHECK(replica.state().semi_sync.replica_enabled);
   servers[0].freeze();
   const auto start = test::Clock::now();
-  replica.must(replica->stop_receiver("", soon()));
+  replica.must(replica->apply(topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, soon()));
   const auto time = test::Clock::now() - start;
   servers[0].thaw();
   CHECK(time < 1900ms);

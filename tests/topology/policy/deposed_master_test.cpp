@@ -103,20 +103,20 @@ TEST_CASE("An old master should follow whoever is master now, like the replicas 
   master.followers = {key("db4")};
   SECTION("the successor") {
     const auto request = rejoin_request(fleet.build(), master);
-    CHECK(request.old_master == key("db1"));
-    CHECK(request.new_master == key("db2"));
+    CHECK(request.instance == key("db1"));
+    CHECK(request.destination == key("db2"));
     CHECK(request.siblings == std::vector{key("db3")});
   }
   SECTION("one that people have put in its place") {
     fleet.add("db2", "db3").add("db3").add("db4", "db3");
     const auto request = rejoin_request(fleet.build(), master);
-    CHECK(request.new_master == key("db3"));
+    CHECK(request.destination == key("db3"));
     CHECK(request.siblings == std::vector{key("db2")});
   }
   SECTION("the successor, though the picture is older than the recovery") {
     fleet.add("db2", "db1").add("db3", "db1").add("db4", "db1");
     const auto request = rejoin_request(fleet.build(), master);
-    CHECK(request.new_master == key("db2"));
+    CHECK(request.destination == key("db2"));
     CHECK(request.siblings == master.followers);
   }
 }

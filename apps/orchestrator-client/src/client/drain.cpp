@@ -39,14 +39,9 @@ ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction
   return blocking(drains ? in.api->drain(servers, wanted) : in.api->undrain(servers, wanted));
 }
 
-Failure drain_failure(const ApiSession& api, const ControlError& error, Direction direction) {
-  const char* const for_old_leader = direction == Direction::retire
-                                         ? "; retire needs a leader of release 0.6 or later"
-                                         : "; while a node of release 0.4 leads, use the client of that release";
-  const char* const advice = api.needs_legacy_route() ? for_old_leader
-                             : error.is_outcome_unknown()
-                                 ? "; the finished steps remain, and the command can be repeated"
-                                 : "";
+Failure drain_failure(const ApiSession& api, const ControlError& error) {
+  const char* const advice =
+      error.is_outcome_unknown() ? "; the finished steps remain, and the command can be repeated" : "";
   return Failure{.message = api.failure_of(error).message + advice,
                  .may_be_unknown_name = error.code == ControlErrc::not_found};
 }
@@ -69,7 +64,7 @@ std::string drain_lines(const Invocation& in, Direction direction) {
   for (const auto& warning : warnings) {
     if (in.warn) in.warn(escaped(warning));
   }
-  if (!report) throw Stop{drain_failure(in.api, report.error(), direction)};
+  if (!report) throw Stop{drain_failure(in.api, report.error())};
   boost::json::array names;
   std::string lines;
   for (const auto& server : report->servers) {

@@ -8,8 +8,7 @@ namespace orchestrator::client {
 
 std::string group_lines(const GroupSummary& summary) {
   if (!summary.has_member_list) {
-    throw Stop{Failure{.message = "the server reports no members: RaftEnabled is off, or it runs an older release",
-                       .speaker = Speaker::server}};
+    throw Stop{Failure{.message = "the server reports no members: RaftEnabled is off", .speaker = Speaker::server}};
   }
   std::string lines = escaped(summary.summary) + "\n";
   for (const auto& each : summary.members) {

@@ -70,8 +70,7 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
   constexpr auto texts =
       std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master", "allow"});
-  // Earlier releases had rejoin, and ignored what they did not know. No parameter changes its target.
-  if (auto error = unknown_parameter(query, flags, texts); !error.empty() && order.row->name != "rejoin") {
+  if (auto error = unknown_parameter(query, flags, texts); !error.empty()) {
     return bad_order(std::move(error));
   }
   if (order.row->value_kind != operations::Value::statement && !query_value(context, "q").empty()) {
@@ -201,21 +200,6 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
 boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& services, OperationOrder order,
                                                         std::string user) {
   const Call before(services, std::move(user));
-  if (order.row->kind == operations::Kind::set_source && services.compare_nodes) {
-    co_await services.compare_nodes();
-    const auto members = services.group().members;
-    if (const auto old = std::ranges::find(members, true, &MemberStatus::ignores_sources); old != members.end()) {
-      OperationAnswer refused{
-          {},
-          false,
-          old->address + " runs an earlier release, which would ignore this as the leader; upgrade it first"};
-      refused.result.report.message = refused.message;
-      refused.result.report.error = topology::make_error(topology::Errc::unsafe, refused.message);
-      refused.result.report.error.refusal = info(topology::Refusal::precondition).name;
-      refused.result.report.refusal_kind = operations::RefusalKind::unsafe;
-      co_return refused;
-    }
-  }
   auto result = co_await services.operations.run(order.request, order.mode);
   if (!result) {
     co_return result.error();

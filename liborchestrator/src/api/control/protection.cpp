@@ -28,17 +28,6 @@ std::string requester_of(const RequestContext& context) {
   return !context.user.empty() ? context.user : owner.empty() ? "an operator" : owner;
 }
 
-std::optional<Reply> refuse_in_mixed_group(const Call& call) {
-  for (const auto& member : call.services.group().members) {
-    if (member.is_earlier_release) {
-      return Reply::failure(
-          ControlErrc::refused,
-          member.address + " runs an earlier release, which would ignore this as the leader; upgrade it first");
-    }
-  }
-  return std::nullopt;
-}
-
 PlannedChange plan_protect(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
   using enum topology::Durability;
   const auto& stored = call.view.annotations->protections;
@@ -65,7 +54,6 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
     return Reply::failure(ControlErrc::refused,
                           cluster.name + " has been replaced; protect the cluster of " + successor->to_string());
   }
-  if (auto refused = refuse_in_mixed_group(call)) return *std::move(refused);
   protection.durability = durability.empty() ? protection.durability : durability == "wait" ? wait : lose;
   if (!rebuild.empty()) {
     protection.auto_rebuild = rebuild == "auto";
@@ -107,7 +95,6 @@ PlannedChange plan_pause(const Call& call, const RequestContext& context, const 
   if (reason.empty() || duration->count() <= 0 || *duration > std::chrono::days(366)) {
     return Reply::invalid("a pause needs a reason, and a duration from a second to a year");
   }
-  if (auto refused = refuse_in_mixed_group(call)) return *std::move(refused);
   const state::Annotations::Pause pause{requester_of(context), reason, topology::supervisor::stored_now() + *duration};
   return ClusterChange{{state::pause_command(cluster.id, pause)},
                        "is paused until " + topology::timestamp(pause.ends_at) + " UTC: " + reason};
@@ -119,9 +106,6 @@ PlannedChange plan_resume(const Call& /*call*/, const RequestContext& /*context*
 
 asio::awaitable<Reply> change_cluster(const ApiServices& services, RequestContext context, const char* name,
                                       PlanChange plan) {
-  if (services.compare_nodes) {  // a new leader has not asked them yet
-    co_await services.compare_nodes();
-  }
   const Call call(services, context.user);
   const auto index = exact_cluster_index(context.parameters, services.fleet, *call.topology);
   if (!index) {

@@ -45,7 +45,6 @@ std::unique_ptr<MysqlLease> MysqlLease::take(const MysqlOptions& options, MysqlC
   const auto first = read_owner(connection);
   for (auto present = first;; present = read_owner(connection)) {
     if (silence.is_gone(present)) {
-      if (is_used_by_older_program(connection, options.database)) throw in_use(options, "an older release");
       next.term = present ? present->term + 1 : 1;
       const auto since = LeaseStatus::now();
       if (replace_owner(connection, present, next, options.lease)) {

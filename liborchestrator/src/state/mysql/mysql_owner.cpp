@@ -83,13 +83,6 @@ void make_owner_table(MysqlConnection& connection) {
   connection.execute(std::string(table));
 }
 
-bool is_used_by_older_program(MysqlConnection& connection, const std::string& database) {
-  const auto lock = mysql_literal(fmt::format("orchestrator.{:.50}", database));
-  // Strict modes of clusters refuse the question; the lock would have been refused as well.
-  const auto found = connection.query(fmt::format("SELECT COALESCE(IS_USED_LOCK({}), 0)", lock));
-  return !found.failure && !found.results.empty() && found.results.back().row(0).text(std::size_t{0}) != "0";
-}
-
 std::optional<MysqlOwner> read_owner(MysqlConnection& connection) {
   const auto found = connection.execute(fmt::format(
       "SELECT `token`, `term`, `node`, `uri`, `process`, `since`, `renewals`, {} - `expires_at` AS `overdue` "

@@ -47,9 +47,6 @@ class OwnerSilence {
 
 void make_owner_table(MysqlConnection& connection);
 
-// Releases before there were owners held a lock of the server.
-[[nodiscard]] bool is_used_by_older_program(MysqlConnection& connection, const std::string& database);
-
 // Nothing when there has never been an owner. Throws DatabaseFailure, as all of these.
 [[nodiscard]] std::optional<MysqlOwner> read_owner(MysqlConnection& connection);
 

@@ -60,7 +60,7 @@ bool MysqlOwnerWatch::look() {
       use_mysql_database(*connection_, options_.database);
     }
     const auto owner = read_owner(*connection_);
-    const bool is_free = silence_.is_gone(owner) && !is_used_by_older_program(*connection_, options_.database);
+    const bool is_free = silence_.is_gone(owner);
     const std::lock_guard lock(mutex_);
     seen_ = {owner.value_or(MysqlOwner()), ""};
     return is_free;

@@ -50,7 +50,9 @@ struct ChannelOptions {
   friend bool operator==(const ChannelOptions&, const ChannelOptions&) = default;
 };
 
-// What a replica is told of its new source. What is not said stays as the server has it, the password included.
+// What a replica is told of its new source. What is not said stays as the server has it, the password included. The
+// change does nothing where the replica has that source already. It loses transactions that are received and not yet
+// applied, except on MySQL while the applier runs. After a refusal by the server, the channel stays stopped.
 struct SourceChange {
   std::string channel;  // "" is the default one
   InstanceKey source;
@@ -64,20 +66,6 @@ struct SourceChange {
   // MariaDB, with both threads stopped and Positioning::coordinates: only turns GTID positioning off, so that the next
   // start continues in the relay log instead of deleting it.
   bool keeps_relay_log = false;
-};
-
-// What braces become in a call: see topology/views.hpp.
-struct SourceChangeView {
-  std::string_view channel{};
-  MemberKey source{};
-  Positioning positioning = Positioning::automatic;
-  std::optional<CredentialsView> credentials{};
-  Borrowed<std::optional<ReplicationTls>> tls{};
-  ThreadsAfterChange threads = ThreadsAfterChange::both;
-
-  operator SourceChange() const {
-    return {std::string(channel), source, positioning, credentials, tls.value_or(std::nullopt), threads};
-  }
 };
 
 // How many acknowledgements a semi-synchronous source waits for.

@@ -95,8 +95,6 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<ServerState>> read_state(Deadline deadline);
   // Where the server's next transaction will be in its binary log; empty without one.
   [[nodiscard]] boost::asio::awaitable<Result<BinlogCoordinates>> read_log_position(Deadline deadline);
-  // MariaDB: the position at which its oldest binary log begins, which is what ServerState::purged is on MySQL.
-  [[nodiscard]] boost::asio::awaitable<Result<TransactionSet>> read_purged(Deadline deadline);
   // Whether a lock such as FLUSH TABLES WITH READ LOCK would hold up every commit. Changes nothing. On MySQL a yes
   // takes a second. The session ends unless the answer is no.
   [[nodiscard]] boost::asio::awaitable<Result<bool>> is_commit_blocked(Deadline deadline);
@@ -108,43 +106,17 @@ class ServerControl {
   [[nodiscard]] boost::asio::awaitable<Result<void>> apply_and_read(Change change, const ReadAhead& questions,
                                                                     Deadline deadline);
 
-  // The thread that receives from the source, and the one that applies. Starting one that runs, and stopping one that
-  // does not, succeeds. MariaDB deletes what is not applied yet when a thread starts while both are stopped: there a
-  // stopped applier is started before the receiver is stopped.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> stop_receiver(const std::string& channel, Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<void>> start_receiver(const std::string& channel, Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<void>> stop_applier(const std::string& channel, Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<void>> start_applier(const std::string& channel, Deadline deadline);
   // Comes back when the transactions are applied; Errc::timeout when they are not by the deadline, and the session
   // lives on. The wait is the server's own, not a loop of questions.
   [[nodiscard]] boost::asio::awaitable<Result<void>> wait_until_applied(TransactionSet transactions, Deadline deadline);
 
-  // Stops the channel, changes its source and starts both threads. Does nothing where it replicates from that source
-  // already. Received and not yet applied transactions are lost by this, except on MySQL while the applier runs, so
-  // they must be applied before. What cannot succeed is refused first (Errc::invalid_argument); after a refusal by the
-  // server the channel stays stopped.
-  template <std::convertible_to<SourceChange> Change = SourceChangeView>
-  [[nodiscard]] boost::asio::awaitable<Result<void>> change_source(Change change, Deadline deadline) {
-    return apply(SourceChange(std::move(change)), deadline);
-  }
-  // Stops replication of the channel; its settings stay.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> stop_replication(const std::string& channel, Deadline deadline);
-  // Ends the applier in the middle of its transaction, which is rolled back; a stop would wait a minute for the rest of
-  // it. Only for a server with one channel. MySQL 8 asks for SYSTEM_USER (Errc::access_denied).
-  [[nodiscard]] boost::asio::awaitable<Result<void>> kill_applier(Deadline deadline);
-  // Forgets the channel's source, threads and relay logs.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> forget_source(const std::string& channel, Deadline deadline);
-
-  [[nodiscard]] boost::asio::awaitable<Result<void>> make_writable(Deadline deadline);
   // Gives up after the limit on the server's side, too, since the statement waits for commits that are under way.
   [[nodiscard]] boost::asio::awaitable<Result<void>> make_read_only(Deadline deadline);
   // MySQL 8: makes the present role outlast a restart where the operator persists read_only. Elsewhere it persists only
   // super_read_only = ON, and removes that from a writable server, so that the option file applies again.
   [[nodiscard]] boost::asio::awaitable<Result<void>> persist_role(Deadline deadline);
-  // The server's semi-sync role as a source, and as a replica; the latter counts when the receiver starts next. Does
-  // nothing where semi-sync is not there.
+  // The server's semi-sync role as a source. Does nothing where semi-sync is not there.
   [[nodiscard]] boost::asio::awaitable<Result<void>> set_semi_sync_source(SemiSyncSource source, Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<void>> set_semi_sync_replica(bool enabled, Deadline deadline);
 
   // Ends another session of the same account, such as a predecessor's. Succeeds when it is gone already. What that
   // session was executing may still take effect for a moment.

@@ -34,7 +34,8 @@ struct Request {
   std::string tag;                     // the caller's name for it in Supervisor::running()
   // Restricts an operation on the replicas of a server, or the candidates of a takeover. May be empty.
   std::function<bool(const InstanceKey&)> selects;
-  // Of a rejoin, which Supervisor fills in: see recovery::RejoinRequest.
+  // Of a rejoin, which Supervisor fills in: replicas of the new master, whose semi-sync role, TLS settings and (on
+  // MySQL) account the old master gets; and the TLS settings to use if none answers.
   std::vector<InstanceKey> siblings;
   std::optional<ReplicationTls> tls;
   // Of a repair, which Supervisor fills in: what the server needs, given its state just before.
@@ -48,8 +49,8 @@ struct Request {
   std::optional<InstanceKey> donor;
   // Of a rebuild: transactions that it may destroy without accept_data_loss, once it has saved them.
   std::optional<TransactionSet> unacknowledged;
-  // Of a relocate or repair, which Supervisor fills in: the rules of a failover apply instead. See
-  // recovery::repoint_lost_replica().
+  // Of a relocate or repair, which Supervisor fills in: the rules of a failover apply instead. The replica moves only
+  // if the destination takes writes, and has every transaction that the replica has applied or received.
   bool is_lost_replica = false;
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }

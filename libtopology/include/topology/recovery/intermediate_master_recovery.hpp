@@ -21,18 +21,10 @@ struct IntermediateMasterFailure {
   std::vector<JournalEntry> journal = {};  // see MasterFailure::journal
 };
 
-namespace detail {
-boost::asio::awaitable<RecoveryReport> recover_intermediate_master(IntermediateMasterFailure failure,
-                                                                   RecoveryOptions options, Ports ports);
-}
-
 // Each replica goes where choose_new_source() says, once it has applied what it received and the new source has it,
 // too. One that can go nowhere, or cannot be moved, stays as it is and is reported as lost; the recovery has succeeded
 // when none is. Its successor is the source that most of them follow. Terms as recover_master(); nothing is published.
-template <std::convertible_to<RecoveryOptions> Options = RecoveryOptionsView>
 [[nodiscard]] boost::asio::awaitable<RecoveryReport> recover_intermediate_master(IntermediateMasterFailure failure,
-                                                                                 Options options, Ports ports) {
-  return detail::recover_intermediate_master(std::move(failure), std::move(options), ports);
-}
+                                                                                 RecoveryOptions options, Ports ports);
 
 }  // namespace topology::recovery

@@ -78,31 +78,6 @@ struct RecoveryOptions {
   std::function<bool(const InstanceKey&)> has_hanging_logins = {};
 };
 
-// What braces become in a call: see topology/views.hpp.
-struct RecoveryOptionsView {
-  Borrowed<std::function<mysql::ConnectOptions(const InstanceKey&)>> connect_options{};
-  Promotion promotion = Promotion::writable;
-  LostReplicas lost_replicas = LostReplicas::keep_source;
-  bool detach_successor = false;
-  std::chrono::milliseconds connect_timeout = RecoveryOptions().connect_timeout;
-  std::chrono::milliseconds statement_timeout = RecoveryOptions().statement_timeout;
-  std::chrono::milliseconds apply_timeout = RecoveryOptions().apply_timeout;
-  std::chrono::milliseconds look_timeout = RecoveryOptions().look_timeout;
-  Borrowed<std::function<void(Contender&)>> renew{};
-
-  operator RecoveryOptions() const {
-    return {connect_options.value_or({}),
-            promotion,
-            lost_replicas,
-            detach_successor,
-            connect_timeout,
-            statement_timeout,
-            apply_timeout,
-            look_timeout,
-            renew.value_or(RecoveryOptions().renew)};
-  }
-};
-
 struct MasterFailure {
   std::string uid;  // of this recovery, made by the caller; unique
   LostMaster lost;
@@ -118,10 +93,6 @@ struct MasterFailure {
   bool may_live = false;
 };
 
-namespace detail {
-boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, RecoveryOptions options, Ports ports);
-}
-
 // The steps of a recovery in the order of `Step`, each journaled before its effect. Until `promote` every way out
 // leaves threads, flags and settings as they were; after it the rest is finished whatever fails, and what failed is
 // reported. It refuses when a replica has got another source since it was measured: somebody else is at work there.
@@ -130,12 +101,10 @@ boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, Rec
 // already is done again, and a server that was stored as the writer is the successor. If that server has failed,
 // RecoveryReport::has_lost_successor is set, and it needs a recovery of its own.
 //
-// Returns in any case, within the sum of its timeouts and what the hooks and relay logs take. Options, failure and
-// ports must be alive until it does. Runs on the caller's executor, which must run one handler at a time.
-template <std::convertible_to<RecoveryOptions> Options = RecoveryOptionsView>
-[[nodiscard]] boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, Options options,
-                                                                    Ports ports) {
-  return detail::recover_master(std::move(failure), std::move(options), ports);
-}
+// Returns in any case, within the sum of its timeouts and what the hooks and relay logs take. The ports must be alive
+// until it does. With g++ 12, the arguments need names (topology/views.hpp). Runs on the caller's executor, which must
+// run one handler at a time.
+[[nodiscard]] boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, RecoveryOptions options,
+                                                                    Ports ports);
 
 }  // namespace topology::recovery

@@ -32,17 +32,11 @@ struct ReadOnlyMaster {
   std::string doubt = {};      // why another server may have replaced it unseen; "" if nothing suggests that
 };
 
-namespace detail {
-boost::asio::awaitable<RecoveryReport> open_master(ReadOnlyMaster master, RecoveryOptions options, Ports ports);
-}
-
 // For a master that has restarted with read_only in its option file, as it should have: nobody else opens it then. The
 // master is its own successor in the report. Nothing is changed when it takes writes already, when it replicates, or
 // when one of its replicas takes writes and replicates from nobody any more. A replica that does not answer is no
 // obstacle. Terms as recover_master(); the witness is not asked.
-template <std::convertible_to<RecoveryOptions> Options = RecoveryOptionsView>
-[[nodiscard]] boost::asio::awaitable<RecoveryReport> open_master(ReadOnlyMaster master, Options options, Ports ports) {
-  return detail::open_master(std::move(master), std::move(options), ports);
-}
+[[nodiscard]] boost::asio::awaitable<RecoveryReport> open_master(ReadOnlyMaster master, RecoveryOptions options,
+                                                                 Ports ports);
 
 }  // namespace topology::recovery

@@ -1,24 +1,18 @@
-// Makes an old master that has come back a replica of the new one.
+// What the rejoin of an old master needs. operations::run() carries it out.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
-#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
 #include "topology/durability.hpp"
-#include "topology/mysql/change.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/server_state.hpp"
-#include "topology/views.hpp"
 
 namespace topology::recovery {
 
@@ -37,23 +31,6 @@ struct ExtraTransactions {
 // had from others counts as known when the new one has something later of the old one's history, since a server that
 // was made from a backup does not name what was before it.
 [[nodiscard]] ExtraTransactions find_extra_transactions(const ServerState& old_master, const ServerState& new_master);
-
-enum class RejoinMode {
-  dry_run,  // changes nothing
-  carry_out,
-};
-
-struct RejoinRequest {
-  InstanceKey old_master{};
-  InstanceKey new_master{};
-  // Replicas of the new master. The old one gets their role in semi-sync, the TLS settings of their replication and, on
-  // MySQL, the account that they have stored.
-  std::vector<InstanceKey> siblings{};
-  RejoinMode mode = RejoinMode::carry_out;
-  // The TLS settings that the new master had as a replica; used when no sibling answers.
-  std::optional<ReplicationTls> tls = std::nullopt;
-  mysql::ChannelOptions channel_options{};  // likewise
-};
 
 // Whether a server may replicate from a source of a later release series, whose binary log it may be unable to apply.
 enum class OlderReplicas { refused, allowed };
@@ -78,59 +55,5 @@ struct RejoinOptions {
 
   [[nodiscard]] bool has_account() const noexcept { return replication_account || !credentials_query.empty(); }
 };
-
-// What braces become in a call: see topology/views.hpp. Siblings need a name.
-struct RejoinRequestView {
-  MemberKey old_master{};
-  MemberKey new_master{};
-  std::span<const InstanceKey> siblings{};
-  RejoinMode mode = RejoinMode::carry_out;
-
-  operator RejoinRequest() const { return {old_master, new_master, {siblings.begin(), siblings.end()}, mode}; }
-};
-
-struct RejoinOptionsView {
-  Borrowed<std::function<mysql::ConnectOptions(const InstanceKey&)>> connect_options{};
-  std::string_view credentials_query{};
-  std::chrono::milliseconds connect_timeout = RejoinOptions().connect_timeout;
-  std::chrono::milliseconds statement_timeout = RejoinOptions().statement_timeout;
-  std::chrono::milliseconds start_timeout = RejoinOptions().start_timeout;
-
-  operator RejoinOptions() const {
-    return {connect_options.value_or({}), std::string(credentials_query), connect_timeout, statement_timeout,
-            start_timeout};
-  }
-};
-
-enum class RejoinEnd {
-  rejoined,                // it replicates from the new master
-  possible,                // of a dry run: it would
-  has_extra_transactions,  // nothing was changed, but that it is read-only if it was not yet
-};
-
-struct RejoinReport {
-  RejoinEnd end = RejoinEnd::rejoined;
-  ExtraTransactions extra{};
-  std::string message{};  // for people
-};
-
-namespace detail {
-boost::asio::awaitable<Result<RejoinReport>> rejoin(RejoinRequest request, RejoinOptions options);
-}
-
-// Changes nothing unless the new master has every transaction of the old one. Then that one gets read-only, if it is
-// not so yet, stops being a semi-synchronous source, and replicates from the new master. Where it gets the account for
-// that from: the query, else what it has stored itself, else on MySQL what a sibling has stored
-// (mysql.slave_master_info).
-//
-// Errors: a server that cannot be reached or asked; no account for replication (the text names the remedies); servers
-// that cannot be compared, or of which the new one follows the old one or is of a later release series; replication
-// that was set up and does not run. Returns within the sum of its timeouts. Runs on the caller's executor, which must
-// run one handler at a time; the caller must not be cancelled meanwhile.
-template <std::convertible_to<RejoinRequest> Request = RejoinRequestView,
-          std::convertible_to<RejoinOptions> Options = RejoinOptionsView>
-[[nodiscard]] boost::asio::awaitable<Result<RejoinReport>> rejoin(Request request, Options options) {
-  return detail::rejoin(std::move(request), std::move(options));
-}
 
 }  // namespace topology::recovery

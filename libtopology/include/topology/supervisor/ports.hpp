@@ -65,9 +65,9 @@ struct SupervisorPorts {
   // The name that replicas are to use for a server.
   std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();
   // The text of Recovery::analysis_entry.
-  std::function<std::string(const Finding&)> describe = [](const Finding&) { return std::string(); };
-  // The same for a recovery or takeover that an operator has asked for. If it is empty, `describe` is used.
-  std::function<std::string(const Finding&, const RecoveryOrder&)> describe_order;
+  std::function<std::string(const Finding&, const RecoveryOrder&)> describe = [](const Finding&, const RecoveryOrder&) {
+    return std::string();
+  };
   // Keeps the store, discovery and these functions alive while its result is held: work may outlast Supervisor::stop().
   // Not needed when they live until Supervisor::shutdown() has returned or the executor has stopped.
   std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };

@@ -391,8 +391,8 @@ asio::awaitable<RecoveryReport> IntermediateMasterRecovery::run() {
 
 }  // namespace
 
-asio::awaitable<RecoveryReport> detail::recover_intermediate_master(IntermediateMasterFailure failure,
-                                                                    RecoveryOptions options, Ports ports) {
+asio::awaitable<RecoveryReport> recover_intermediate_master(IntermediateMasterFailure failure, RecoveryOptions options,
+                                                            Ports ports) {
   const auto executor = co_await asio::this_coro::executor;
   IntermediateMasterRecovery recovery(executor, std::move(failure), std::move(options), ports);
   auto report = co_await recovery.run();

@@ -110,7 +110,7 @@ asio::awaitable<void> undo_failover(Failover& failover, LivingMaster& old_master
 
 }  // namespace
 
-asio::awaitable<RecoveryReport> detail::recover_master(MasterFailure failure, RecoveryOptions options, Ports ports) {
+asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, RecoveryOptions options, Ports ports) {
   using Start = RecoveryContext::Start;
   const auto executor = co_await asio::this_coro::executor;
   failure = with_forgotten_successor(with_journaled_request(std::move(failure)));

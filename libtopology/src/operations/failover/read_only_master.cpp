@@ -199,7 +199,7 @@ asio::awaitable<RecoveryReport> MasterOpening::run() {
 
 }  // namespace
 
-asio::awaitable<RecoveryReport> detail::open_master(ReadOnlyMaster master, RecoveryOptions options, Ports ports) {
+asio::awaitable<RecoveryReport> open_master(ReadOnlyMaster master, RecoveryOptions options, Ports ports) {
   const auto executor = co_await asio::this_coro::executor;
   MasterOpening opening(executor, std::move(master), options, ports);
   auto report = co_await opening.run();

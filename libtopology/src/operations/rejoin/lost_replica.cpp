@@ -1,6 +1,5 @@
-// Compares twice: until its receiver is stopped, the replica may get what only the old master has.
-#include "topology/recovery/lost_replica.hpp"
-
+// Gives the new master to a replica that a recovery could not reach. It compares them twice: until its receiver is
+// stopped, the replica may get what only the old master has.
 #include "engine/write_terms.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
@@ -111,17 +110,6 @@ operations::Done follow_new_master(operations::Operation& operation, Server& rep
 }
 
 }  // namespace
-
-boost::asio::awaitable<Result<void>> repoint_lost_replica(LostReplica replica, RejoinOptions options) {
-  const auto executor = co_await boost::asio::this_coro::executor;
-  operations::Options settings;
-  static_cast<RejoinOptions&>(settings) = std::move(options);
-  operations::Operation operation(executor, {}, std::make_shared<const Topology>(), std::move(settings), {});
-  auto done =
-      co_await follow_new_master(operation, operation.server(replica.key), operation.server(replica.new_master));
-  [[maybe_unused]] const auto report = co_await operation.end(done);
-  co_return done;
-}
 
 }  // namespace topology::recovery
 

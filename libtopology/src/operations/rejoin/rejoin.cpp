@@ -339,30 +339,3 @@ Done rejoin(Operation& operation, Server& old_master) {
 }
 
 }  // namespace topology::operations
-
-namespace topology::recovery {
-
-boost::asio::awaitable<Result<RejoinReport>> detail::rejoin(RejoinRequest request, RejoinOptions options) {
-  operations::Request wanted("rejoin", request.old_master, request.new_master);
-  wanted.siblings = std::move(request.siblings);
-  wanted.tls = std::move(request.tls);
-  wanted.channel_options = std::move(request.channel_options);
-
-  operations::Options settings;
-  static_cast<RejoinOptions&>(settings) = std::move(options);
-  const auto unknown = std::make_shared<const Topology>();
-  const bool is_dry_run = request.mode == RejoinMode::dry_run;
-  auto running = is_dry_run ? operations::dry_run(std::move(wanted), unknown, std::move(settings))
-                            : operations::run(std::move(wanted), unknown, std::move(settings), {});
-  auto report = co_await std::move(running);
-  if (!report.lines.empty()) {
-    co_return RejoinReport{
-        RejoinEnd::has_extra_transactions, {std::move(report.lines), report.extra_transactions}, report.error.context};
-  }
-  if (report.error.code) {
-    co_return report.error;
-  }
-  co_return RejoinReport{is_dry_run ? RejoinEnd::possible : RejoinEnd::rejoined, {}, std::move(report.message)};
-}
-
-}  // namespace topology::recovery

@@ -36,7 +36,7 @@ void add_absent_servers(const std::vector<DeposedMaster>& masters, const Topolog
   options.fenced.clear();
   options.lost_replicas.clear();
   for (const auto& master : masters) {
-    const auto added = successors.emplace(master.key, rejoin_request(topology, master).new_master).first;
+    const auto added = successors.emplace(master.key, rejoin_request(topology, master).destination.value()).first;
     if (!master.is_settled) {
       options.fenced.insert(*added);
     }
@@ -67,7 +67,7 @@ Result<void> choose_donor(operations::Request& request, const Topology& topology
   const auto index = topology.find(request.instance);
   if (deposed != nullptr && deposed->is_replaced && !deposed->is_settled) {
     auto rejoin = rejoin_request(topology, *deposed);
-    request.destination = request.destination.value_or(rejoin.new_master);
+    request.destination = request.destination.value_or(rejoin.destination.value());
     request.tls = std::move(rejoin.tls);
     request.channel_options = std::move(rejoin.channel_options);
   } else if (!index || !is_plain_replica(topology, topology.node(*index))) {
@@ -112,7 +112,7 @@ asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const Fleet
   auto done = choose_donor(request, *view.topology, deposed, options);
   done = done ? check_rebuild_source(request, options) : done;
   if (!done || deposed == nullptr || deposed->is_settled || !deposed->was_master || options.save_directory.empty() ||
-      request.destination != rejoin_request(*view.topology, *deposed).new_master) {
+      request.destination != rejoin_request(*view.topology, *deposed).destination.value()) {
     co_return done;
   }
   const auto proved = co_await read_unacknowledged(store, deposed->recovery_uid);
@@ -244,7 +244,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   }
   co_await recall_promotion(context_.store, request.instance, options);
   auto rejoin = rejoin_request(*view.topology, *found);
-  request.destination = rejoin.new_master;
+  request.destination = rejoin.destination.value();
   request.siblings = std::move(rejoin.siblings);
   request.tls = std::move(rejoin.tls);
   request.channel_options = std::move(rejoin.channel_options);

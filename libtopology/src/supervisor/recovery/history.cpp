@@ -64,7 +64,7 @@ Detection detection_of(const Finding& finding, Context& context) {
   detection.cluster_name = finding.cluster.name;
   detection.cluster_alias = finding.cluster.alias;
   detection.analysis = to_string(finding.code);
-  detection.analysis_entry = context.describe(finding);
+  detection.analysis_entry = context.describe(finding, {});
   detection.actionable = finding.is_actionable;
   detection.detected_at = stored_now();
   detection.node_hostname = context.hostname;
@@ -75,8 +75,8 @@ JournalOptions journal_options(const Finding& finding, const RecoveryRun& run, C
   const auto& order = run.order;
   JournalOptions options;
   options.detection = detection_of(finding, context);
-  if (!order.is_automatic() && context.describe_order) {
-    options.detection.analysis_entry = context.describe_order(finding, order);
+  if (!order.is_automatic()) {
+    options.detection.analysis_entry = context.describe(finding, order);
   }
   options.kind = kind_of(finding);
   options.forced = !order.is_automatic();

@@ -78,7 +78,8 @@ class Scene {
     }
     evidence_.after = evidence_.before;
     for (std::size_t at = 0; at < 2; ++at) {
-      replicas[at].must(replicas[at]->stop_receiver("", Controlled::soon()));
+      replicas[at].must(replicas[at]->apply(
+          topology::mysql::StopThreads{"", topology::mysql::ReplicationThreads::receiver}, Controlled::soon()));
       evidence_.after[at].state = replicas[at].state();
       evidence_.frozen.push_back(evidence_.after[at].state.key);
     }

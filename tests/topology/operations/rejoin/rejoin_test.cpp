@@ -7,17 +7,17 @@
 #include "backlog.hpp"
 #include "control_fixture.hpp"
 #include "topology/operations/run.hpp"
-#include "topology/recovery/lost_replica.hpp"
 #include "wait_until.hpp"
 
 namespace test {
 namespace {
 
 using namespace std::chrono_literals;
-using topology::recovery::RejoinEnd;
-using topology::recovery::RejoinMode;
+namespace operations = topology::operations;
+using operations::End;
 using topology::recovery::RejoinOptions;
-using topology::recovery::RejoinReport;
+
+enum class Mode { dry_run, run };
 
 const auto soon = &Controlled::soon;
 
@@ -36,6 +36,15 @@ RejoinOptions by_recovery_account() {
     return connect;
   };
   return options;
+}
+
+operations::Report perform(const operations::Request& request, Mode mode = Mode::run, std::string query = "") {
+  operations::Options options;
+  static_cast<RejoinOptions&>(options) = by_recovery_account();
+  options.credentials_query = std::move(query);
+  const auto unknown = std::make_shared<const topology::Topology>();
+  return EventLoop().run(mode == Mode::dry_run ? operations::dry_run(request, unknown, options)
+                                               : operations::run(request, unknown, options, {}));
 }
 
 // A master that never was a replica, and two replicas.
@@ -59,20 +68,18 @@ class Cluster {
     old_master().kill();
     Controlled successor(new_master());
     Controlled follower(sibling());
-    successor.must(successor->stop_replication("", soon()));
-    successor.must(successor->make_writable(soon()));
-    successor.must(successor->forget_source("", soon()));
-    follower.must(follower->change_source(change_to(new_master()), soon()));
+    successor.must(successor->apply(topology::mysql::StopThreads{""}, soon()));
+    successor.must(successor->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
+    successor.must(successor->apply(topology::mysql::ForgetSource{""}, soon()));
+    follower.must(follower->apply(change_to(new_master()), soon()));
     write(new_master());
     old_master().start();
   }
 
-  Result<RejoinReport> rejoin(RejoinMode mode, std::string query = "") {
-    auto options = by_recovery_account();
-    options.credentials_query = std::move(query);
-    return loop_.run(topology::recovery::rejoin(
-        {.old_master = key_of(old_master()), .new_master = key_of(new_master()), .siblings = siblings, .mode = mode},
-        std::move(options)));
+  operations::Report rejoin(Mode mode, std::string query = "") {
+    operations::Request request("rejoin", key_of(old_master()), key_of(new_master()));
+    request.siblings = siblings;
+    return perform(request, mode, std::move(query));
   }
 
   // "0" or "1", and whether it has a source.
@@ -93,7 +100,6 @@ class Cluster {
   }
 
   sandbox::Topology servers_;
-  EventLoop loop_;
 };
 
 }  // namespace
@@ -125,14 +131,14 @@ TEST_CASE("a copy is not attached while it would skip transactions that have its
   Cluster cluster;
   auto& copy = cluster.sibling();  // like a restored old master: older data, its server_id, and another server_uuid
   Controlled control(copy);
-  control.must(control->forget_source("", soon()));
+  control.must(control->apply(topology::mysql::ForgetSource{""}, soon()));
   Cluster::write(cluster.old_master());
   REQUIRE(support::wait_until([&] { return sandbox::caught_up(cluster.new_master(), cluster.old_master()); }, 20s));
   copy.execute("SET GLOBAL server_id = " + cluster.old_master().query("SELECT @@server_id").scalar());
   cluster.old_master().kill();
   Controlled successor(cluster.new_master());
-  successor.must(successor->forget_source("", soon()));
-  successor.must(successor->make_writable(soon()));
+  successor.must(successor->apply(topology::mysql::ForgetSource{""}, soon()));
+  successor.must(successor->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   cluster.new_master().execute("FLUSH BINARY LOGS");
   Cluster::write(cluster.new_master());
 
@@ -140,7 +146,7 @@ TEST_CASE("a copy is not attached while it would skip transactions that have its
   auto options = by_recovery_account();
   options.credentials_query = credentials_query();
   const topology::recovery::RejoinRequest request{
-      .old_master = key_of(copy), .new_master = key_of(cluster.new_master()), .mode = RejoinMode::carry_out};
+      .old_master = key_of(copy), .new_master = key_of(cluster.new_master()), .mode = Mode::run};
   const auto refused = loop.run(topology::recovery::rejoin(request, options));
   REQUIRE_FALSE(refused);
   CHECK_THAT(refused.error().context, Catch::Matchers::Contains("they have its own server_id"));
@@ -156,16 +162,14 @@ TEST_CASE("a killed master whose transactions all arrived becomes a replica like
   const std::string role = is_mysql ? "rpl_semi_sync_replica_enabled" : "rpl_semi_sync_slave_enabled";
   cluster.old_master().execute("SET GLOBAL " + role + " = 0");
 
-  const auto plan = cluster.rejoin(RejoinMode::dry_run, credentials_query());
-  INFO(plan);
-  REQUIRE(plan);
-  CHECK(plan->end == RejoinEnd::possible);
+  const auto plan = cluster.rejoin(Mode::dry_run, credentials_query());
+  INFO(plan.message);
+  REQUIRE(plan.end == End::done);
   CHECK(cluster.role_of_old_master() == "0 master");
 
-  const auto report = cluster.rejoin(RejoinMode::carry_out, credentials_query());
-  INFO(report);
-  REQUIRE(report);
-  CHECK(report->end == RejoinEnd::rejoined);
+  const auto report = cluster.rejoin(Mode::run, credentials_query());
+  INFO(report.message);
+  REQUIRE(report.end == End::done);
   CHECK(cluster.role_of_old_master() == "1 replica");
   CHECK(cluster.old_master().query("SELECT @@GLOBAL." + role).scalar() == "1");
   const std::string source_role = is_mysql ? "rpl_semi_sync_source_enabled" : "rpl_semi_sync_master_enabled";
@@ -176,30 +180,29 @@ TEST_CASE("a killed master whose transactions all arrived becomes a replica like
         return replication_runs(cluster.old_master()) && rows_of(cluster.old_master()) == rows_of(cluster.new_master());
       },
       20s));
-  const auto again = cluster.rejoin(RejoinMode::carry_out);
-  REQUIRE(again);
-  CHECK(again->message.find("already") != std::string::npos);
+  const auto again = cluster.rejoin(Mode::run);
+  REQUIRE(again.end == End::done);
+  CHECK(again.message.find("already") != std::string::npos);
 }
 
 TEST_CASE("an old master that replicates from a sibling rejoins under load, and applies nothing twice") {
   Cluster cluster;
   cluster.replace_master();
-  REQUIRE(cluster.rejoin(RejoinMode::carry_out, credentials_query()));
+  REQUIRE(cluster.rejoin(Mode::run, credentials_query()).end == End::done);
   const auto has_all = [&](sandbox::Server& replica) { return rows_of(replica) == rows_of(cluster.new_master()); };
   Controlled old_master(cluster.old_master());
   for (int turn = 0; turn < 5; ++turn) {
     REQUIRE(support::wait_until([&] { return has_all(cluster.sibling()); }, 20s));
-    old_master.must(old_master->change_source(change_to(cluster.sibling()), soon()));
+    old_master.must(old_master->apply(change_to(cluster.sibling()), soon()));
     REQUIRE(support::wait_until([&] { return replication_runs(cluster.old_master()); }, 20s));
     {
       auto session = cluster.new_master().connect(sandbox::root_account());
       const std::jthread client([&](const std::stop_token& stop) {
         while (!stop.stop_requested()) session.execute("INSERT INTO app.t (text) VALUES ('load')");
       });
-      const auto report = cluster.rejoin(RejoinMode::carry_out, credentials_query());
-      INFO(report);
-      REQUIRE(report);
-      REQUIRE(report->end == RejoinEnd::rejoined);
+      const auto report = cluster.rejoin(Mode::run, credentials_query());
+      INFO(report.message);
+      REQUIRE(report.end == End::done);
     }
     Cluster::write(cluster.new_master());
     REQUIRE(support::wait_until([&] { return has_all(cluster.old_master()); }, 20s));
@@ -208,9 +211,9 @@ TEST_CASE("an old master that replicates from a sibling rejoins under load, and 
 
 TEST_CASE("a killed master with transactions of its own is left as it is, and they are named") {
   Cluster cluster;
-  const auto too_early = cluster.rejoin(RejoinMode::carry_out, credentials_query());
-  REQUIRE_FALSE(too_early);
-  CHECK(too_early.error().context.find("which is its master") != std::string::npos);
+  const auto too_early = cluster.rejoin(Mode::run, credentials_query());
+  REQUIRE(too_early.end != End::done);
+  CHECK(too_early.error.context.find("which is its master") != std::string::npos);
 
   for (auto* replica : {&cluster.new_master(), &cluster.sibling()}) {
     replica->execute(is_mysql ? "STOP REPLICA IO_THREAD" : "STOP SLAVE IO_THREAD");
@@ -218,15 +221,14 @@ TEST_CASE("a killed master with transactions of its own is left as it is, and th
   Cluster::write(cluster.old_master());
   Cluster::write(cluster.old_master());
   cluster.replace_master();
-  for (const auto mode : {RejoinMode::dry_run, RejoinMode::carry_out}) {
+  for (const auto mode : {Mode::dry_run, Mode::run}) {
     const auto report = cluster.rejoin(mode, credentials_query());
-    INFO(report);
-    REQUIRE(report);
-    CHECK(report->end == RejoinEnd::has_extra_transactions);
-    CHECK(report->extra.count == 2);
-    REQUIRE(report->extra.ranges.size() == 1);
-    CHECK(report->message.find("2 transactions that " + cluster.new_master().endpoint() +
-                               " lacks: " + report->extra.ranges.front()) != std::string::npos);
+    INFO(report.message);
+    CHECK(report.end == End::refused);
+    CHECK(report.extra_transactions == 2);
+    REQUIRE(report.lines.size() == 1);
+    CHECK(report.error.context.find("2 transactions that " + cluster.new_master().endpoint() +
+                                    " lacks: " + report.lines.front()) != std::string::npos);
     CHECK(cluster.role_of_old_master() == "0 master");
   }
 }
@@ -235,15 +237,15 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
   Cluster cluster;
   cluster.replace_master();
   if (!is_mysql) {
-    const auto wrong_query = cluster.rejoin(RejoinMode::carry_out, "SELECT 'repl',, 'secret'");
-    REQUIRE_FALSE(wrong_query);
-    CHECK(wrong_query.error().context.find("ReplicationCredentialsQuery fails with error 1064") != std::string::npos);
-    CHECK(wrong_query.error().context.find("secret") == std::string::npos);
+    const auto wrong_query = cluster.rejoin(Mode::run, "SELECT 'repl',, 'secret'");
+    REQUIRE(wrong_query.end != End::done);
+    CHECK(wrong_query.error.context.find("ReplicationCredentialsQuery fails with error 1064") != std::string::npos);
+    CHECK(wrong_query.error.context.find("secret") == std::string::npos);
   }
   const auto siblings = std::exchange(cluster.siblings, {});
-  const auto missing = cluster.rejoin(RejoinMode::carry_out);
-  REQUIRE_FALSE(missing);
-  const auto text = missing.error().context;
+  const auto missing = cluster.rejoin(Mode::run);
+  REQUIRE(missing.end != End::done);
+  const auto text = missing.error.context;
   CAPTURE(text);
   const auto statement = text.find("CHANGE ");
   REQUIRE(statement != std::string::npos);
@@ -261,10 +263,9 @@ TEST_CASE("a master without an account for replication gets its siblings', or th
     }
     cluster.old_master().execute(by_hand);
   }
-  const auto report = cluster.rejoin(RejoinMode::carry_out);
-  INFO(report);
-  REQUIRE(report);
-  CHECK(report->end == RejoinEnd::rejoined);
+  const auto report = cluster.rejoin(Mode::run);
+  INFO(report.message);
+  REQUIRE(report.end == End::done);
   CHECK(support::wait_until([&] { return rows_of(cluster.old_master()) == rows_of(cluster.new_master()); }, 20s));
 }
 
@@ -305,14 +306,12 @@ TEST_CASE("without a sibling an old master gets the TLS settings that its succes
   }
   Cluster cluster;
   cluster.replace_master();
-  topology::recovery::RejoinRequest request{key_of(cluster.old_master()), key_of(cluster.new_master())};
+  operations::Request request("rejoin", key_of(cluster.old_master()), key_of(cluster.new_master()));
   request.tls.emplace().allowed = true;
-  auto options = by_recovery_account();
-  options.credentials_query = credentials_query();
+  const auto report = perform(request, Mode::run, credentials_query());
+  INFO(report.message);
+  REQUIRE(report.end == End::done);
   Controlled old_master(cluster.old_master());
-  const auto report = old_master.run(topology::recovery::rejoin(std::move(request), std::move(options)));
-  INFO(report);
-  REQUIRE(report);
   CHECK(old_master.state().channels.at(0).tls.allowed);
 }
 #endif
@@ -322,17 +321,18 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
   Controlled successor(cluster.new_master());
   Controlled lost(cluster.sibling());
   const auto repoint = [&] {
-    return lost.run(topology::recovery::repoint_lost_replica({key_of(cluster.sibling()), key_of(cluster.new_master())},
-                                                             by_recovery_account()));
+    auto request = operations::relocate(key_of(cluster.sibling()), key_of(cluster.new_master()));
+    request.is_lost_replica = true;
+    return perform(request);
   };
-  CHECK_FALSE(repoint());  // it is no master yet
-  successor.must(successor->forget_source("", soon()));
-  successor.must(successor->make_writable(soon()));
+  CHECK(repoint().end != End::done);  // it is no master yet
+  successor.must(successor->apply(topology::mysql::ForgetSource{""}, soon()));
+  successor.must(successor->apply(topology::mysql::SetWriteAccess{topology::mysql::WriteAccess::writable}, soon()));
   Cluster::write(cluster.new_master());
   Cluster::write(cluster.new_master());
   SECTION("it has nothing of its own") {
     cluster.old_master().kill();
-    REQUIRE(repoint());
+    REQUIRE(repoint().end == End::done);
     CHECK(support::wait_until([&] { return rows_of(cluster.sibling()) == rows_of(cluster.new_master()); }, 20s));
   }
 #ifndef TEST_WITH_MYSQL
@@ -344,16 +344,16 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
     cluster.sibling().execute("SET GLOBAL gtid_slave_pos = '" + applied.substr(0, applied.rfind('-')) + "-1'");
     cluster.sibling().execute("START SLAVE SQL_THREAD");
     const auto moved = repoint();
-    REQUIRE_FALSE(moved);
-    CHECK_THAT(moved.error().message(), Catch::Contains("does not replicate by GTID"));
+    REQUIRE(moved.end != End::done);
+    CHECK_THAT(moved.error.message(), Catch::Contains("does not replicate by GTID"));
   }
 #endif
   SECTION("the new master rejects its account") {
     cluster.old_master().kill();
     cluster.new_master().execute("ALTER USER '" + sandbox::replication_account().name + "' IDENTIFIED BY 'another'");
     const auto moved = repoint();
-    REQUIRE_FALSE(moved);
-    CHECK_THAT(moved.error().message(), Catch::Contains("does not replicate"));
+    REQUIRE(moved.end != End::done);
+    CHECK_THAT(moved.error.message(), Catch::Contains("does not replicate"));
   }
   SECTION("it has received a write that it has not applied") {
     auto blocker = cluster.sibling().connect(sandbox::root_account());
@@ -361,8 +361,8 @@ TEST_CASE("a lost replica follows the new master, unless its relay logs have wha
     Cluster::write(cluster.old_master());
     await_received(cluster.sibling(), cluster.old_master());
     const auto moved = repoint();
-    REQUIRE_FALSE(moved);
-    CHECK_THAT(moved.error().message(), Catch::Matchers::Contains("has 1 transaction that"));
+    REQUIRE(moved.end != End::done);
+    CHECK_THAT(moved.error.message(), Catch::Matchers::Contains("has 1 transaction that"));
     CHECK(lost.state().channels.at(0).source == key_of(cluster.old_master()));
     CHECK(replication_runs(cluster.sibling()));
   }
@@ -379,7 +379,7 @@ TEST_CASE("an old master replicates with the TLS 1.3 cipher suites of its siblin
       "CHANGE REPLICATION SOURCE TO SOURCE_SSL = 1, SOURCE_TLS_CIPHERSUITES = 'TLS_AES_256_GCM_SHA384'");
   cluster.replace_master();
   const std::string table = "performance_schema.replication_connection_configuration";
-  REQUIRE(cluster.rejoin(RejoinMode::carry_out, credentials_query()));
+  REQUIRE(cluster.rejoin(Mode::run, credentials_query()).end == End::done);
   CHECK(cluster.old_master().query("SELECT TLS_CIPHERSUITES FROM " + table).scalar() == "TLS_AES_256_GCM_SHA384");
 }
 
@@ -400,9 +400,8 @@ TEST_CASE("an old master uses its own certificate where its sibling uses its own
   cluster.sibling().execute("CHANGE REPLICATION SOURCE TO SOURCE_SSL = 1, SOURCE_SSL_CA = '" + siblings +
                             "ca.pem', SOURCE_SSL_CERT = '" + siblings + "server-cert.pem', SOURCE_SSL_KEY = '" +
                             siblings + "server-key.pem'");
-  const auto report = cluster.rejoin(RejoinMode::carry_out, credentials_query());
-  REQUIRE(report);
-  CHECK(report->end == RejoinEnd::rejoined);
+  const auto report = cluster.rejoin(Mode::run, credentials_query());
+  REQUIRE(report.end == End::done);
   const auto tls = Controlled(cluster.old_master()).state().channels.at(0).tls;
   CHECK(tls.certificate == directory_of(cluster.old_master()) + "server-cert.pem");
   CHECK(tls.key == directory_of(cluster.old_master()) + "server-key.pem");
