@@ -36,8 +36,9 @@ case ${1:-} in
       chown root:orchestrator /etc/orchestrator.conf.json
       chmod 0640 /etc/orchestrator.conf.json
     fi
+    # dpkg does not delete a diverted file when the removed Debian package is purged.
     if dpkg-query --status orchestrator 2>/dev/null | grep -q '^ /etc/orchestrator.conf.json '; then
-      echo "integrate: purging the package orchestrator would delete /etc/orchestrator.conf.json; copy that file first" >&2
+      dpkg-divert --quiet --local --no-rename --add /etc/orchestrator.conf.json
     fi
     for link in $links; do
       (umask 022 && mkdir -p "/usr/${link%/*}")
@@ -53,6 +54,7 @@ case ${1:-} in
     if has_systemd && [ -e "$unit" ]; then systemctl disable --now orchestrator.service; fi
     for link in $links; do rm -f "/usr/$link"; done
     rm -f "$unit"
+    if command -v dpkg-divert >/dev/null; then dpkg-divert --quiet --local --no-rename --remove /etc/orchestrator.conf.json; fi
     if has_systemd; then systemctl daemon-reload; fi
     ;;
   *) fail "expected add or remove" ;;
