@@ -21,10 +21,10 @@ TEST_CASE("a URL is refused without repeating its password") {
   for (const auto* text : {"", "http://", "ftp://h", "h:0", "h/a?b", "u:secret@h", "http://u:secret/x@h"}) {
     CAPTURE(text);
     const auto url = net::parse_url(text, net::UrlParts::path);
-    REQUIRE_FALSE(url);
+    REQUIRE(url.has_error());
     CHECK_THAT(url.error().reason, !Catch::Matchers::Contains("secret"));
   }
-  CHECK_FALSE(net::parse_url("h/path"));
+  CHECK(net::parse_url("h/path").has_error());
 }
 
 TEST_CASE("percent codes of either case are decoded, and incomplete ones are refused") {

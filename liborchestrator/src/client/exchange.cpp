@@ -14,9 +14,9 @@
 namespace orchestrator::client {
 namespace {
 
-class Caller {
+class Abandonable {
  public:
-  virtual ~Caller() = default;
+  virtual ~Abandonable() = default;
   // Destroys the caller's coroutine instead of resuming it, and stops its request.
   virtual void abandon() = 0;
 };
@@ -27,7 +27,7 @@ class WaitingCallers final : public boost::asio::execution_context::service {
   static inline boost::asio::execution_context::id id;
   explicit WaitingCallers(boost::asio::execution_context& context) : service(context) {}
 
-  void add(std::weak_ptr<Caller> caller) {
+  void add(std::weak_ptr<Abandonable> caller) {
     const std::scoped_lock lock(mutex_);
     std::erase_if(callers_, [](const auto& each) { return each.expired(); });
     callers_.push_back(std::move(caller));
@@ -41,12 +41,12 @@ class WaitingCallers final : public boost::asio::execution_context::service {
   }
 
   std::mutex mutex_;
-  std::vector<std::weak_ptr<Caller>> callers_;
+  std::vector<std::weak_ptr<Abandonable>> callers_;
 };
 
 // The transport and a cancellation may both resume the caller, from different threads. The first one does.
 template <class Handler>
-class WaitingCaller final : public Caller {
+class WaitingCaller final : public Abandonable {
  public:
   explicit WaitingCaller(Handler handler)
       : work_(boost::asio::get_associated_executor(handler)), handler_(std::move(handler)) {}

@@ -22,9 +22,11 @@ std::vector<std::string> server_settings(const test::Certificate* certificate) {
 // Another address for a server, from which no connection tells where it leads.
 struct Proxy {
   explicit Proxy(const sandbox::Server& server)
-      : process({.command = {"socat",
-                             "TCP-LISTEN:" + std::to_string(port.port()) + ",bind=127.0.0.1,fork,reuseaddr,nodelay",
-                             "TCP:" + server.endpoint() + ",nodelay"}}) {
+      : process({{"socat", "TCP-LISTEN:" + std::to_string(port.port()) + ",bind=127.0.0.1,fork,reuseaddr,nodelay",
+                  "TCP:" + server.endpoint() + ",nodelay"},
+                 {},
+                 {},
+                 {}}) {
     REQUIRE(support::wait_until([&] { return sandbox::http_request({.port = port.port()}).connected; }, patience));
   }
   [[nodiscard]] std::string address() const { return "127.0.0.1:" + std::to_string(port.port()); }

@@ -329,7 +329,6 @@ class ApiFixture {
         {},
         {},
         {},
-        {},
         recoveries,
         readiness,
         *operations,

@@ -87,7 +87,7 @@ PlannedChange plan_unprotect(const Call& call, const RequestContext& context, co
   return change;
 }
 
-PlannedChange plan_pause(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
+PlannedChange plan_pause(const Call& /*call*/, const RequestContext& context, const topology::Cluster& cluster) {
   const std::string reason(without_blanks_around(query_value(context, "reason")));
   const auto& text = query_value(context, "duration");
   const auto duration = parse_simple_duration(text.empty() ? "1h" : text);

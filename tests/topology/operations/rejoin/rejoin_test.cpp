@@ -142,16 +142,12 @@ TEST_CASE("a copy is not attached while it would skip transactions that have its
   cluster.new_master().execute("FLUSH BINARY LOGS");
   Cluster::write(cluster.new_master());
 
-  EventLoop loop;
-  auto options = by_recovery_account();
-  options.credentials_query = credentials_query();
-  const topology::recovery::RejoinRequest request{
-      .old_master = key_of(copy), .new_master = key_of(cluster.new_master()), .mode = Mode::run};
-  const auto refused = loop.run(topology::recovery::rejoin(request, options));
-  REQUIRE_FALSE(refused);
-  CHECK_THAT(refused.error().context, Catch::Matchers::Contains("they have its own server_id"));
+  const operations::Request request("rejoin", key_of(copy), key_of(cluster.new_master()));
+  const auto refused = perform(request, Mode::run, credentials_query());
+  REQUIRE(refused.end != End::done);
+  CHECK_THAT(refused.error.context, Catch::Matchers::Contains("they have its own server_id"));
   copy.execute("SET GLOBAL server_id = 4711");
-  REQUIRE(loop.run(topology::recovery::rejoin(request, options)));
+  REQUIRE(perform(request, Mode::run, credentials_query()).end == End::done);
   CHECK(support::wait_until([&] { return rows_of(copy) == rows_of(cluster.new_master()); }, 20s));
 }
 #endif
