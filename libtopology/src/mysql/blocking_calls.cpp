@@ -33,8 +33,17 @@ class BlockingThreads {
 
   // A server by its address must not wait because names cannot be looked up, so each kind has threads of its own.
   static BlockingThreads& of(CallKind kind) {
-    static auto* const look_ups = new BlockingThreads("name-look-up", 12);
-    static auto* const library_calls = new BlockingThreads("mysql-connect", 4);
+    static BlockingThreads* look_ups = nullptr;
+    static BlockingThreads* library_calls = nullptr;
+    static constexpr auto create = [] {
+      look_ups = new BlockingThreads("name-look-up", 12);
+      library_calls = new BlockingThreads("mysql-connect", 4);
+    };
+    static std::once_flag once;
+    std::call_once(once, [] {
+      create();
+      ::pthread_atfork(nullptr, nullptr, create);  // the child has none of the threads
+    });
     return kind == CallKind::name_look_up ? *look_ups : *library_calls;
   }
 

@@ -152,7 +152,7 @@ inline constexpr auto route_descriptions = [] {
       {nodes, "reelect raft-yield raft-yield-hint",
        "Transfers leadership to any other member, or to one whose name or address contains the text."},
       {nodes, "raft-add-peer raft-remove-peer",
-       "Bare: the member's address. `raft-add-peer` only checks that the node has joined."},
+       "Bare: the member's address. `raft-add-peer` admits the node, and fails until it has joined."},
       {nodes, "raft-backup", "A binary [backup](../how-to/maintain.md#back-up) of the state"},
       {nodes, "raft-snapshot", "Bare: `snapshot created`"},
       {nodes, "raft-follower-health-report", "Bare: `health reported`; kept for older scripts"},

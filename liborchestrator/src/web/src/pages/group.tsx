@@ -1,7 +1,7 @@
 // The Raft group of servers: who leads, who keeps up, who belongs to it.
 import { useState } from 'preact/hooks';
 import type { GroupReport, Member } from '../api_types.ts';
-import { FoldedAction, Permitted } from '../parts/action_form.tsx';
+import { ActionForm, FoldedAction, Permitted } from '../parts/action_form.tsx';
 import { Empty, Heading, Loaded, Tag } from '../parts/page_parts.tsx';
 import { Table } from '../parts/table.tsx';
 import { useResource } from '../resource.ts';
@@ -14,7 +14,7 @@ function quorumOf(members: Member[]): string {
   return `${voters.filter((member) => member.isHeard).length} of ${count(voters.length, 'voter')} in contact; a quorum is ${Math.floor(voters.length / 2) + 1}`;
 }
 
-// A node joins by asking the group, so there is nothing to send from here.
+// A node joins by asking the group. Without certificates, the group must also admit its address.
 function NewMember({ members }: { members: Member[] }) {
   const [typed, setTyped] = useState('');
   const address = typed.trim();
@@ -30,9 +30,10 @@ function NewMember({ members }: { members: Member[] }) {
         </label>
       </div>
       <p class="quiet">
-        Start a server with these settings, no <code>RaftNodes</code> and an empty <code>RaftDataDir</code>. It joins as a learner, gets the state, and becomes a voter.
+        Start a server with these settings, no <code>RaftNodes</code> and an empty <code>RaftDataDir</code>, and admit it. It joins as a learner, gets the state, and becomes a voter.
       </p>
       <pre>{JSON.stringify(settings, null, 2)}</pre>
+      <ActionForm path="/group/members/{addr}/add" values={{ addr: address }} label="Admit" isDisabled={!address || joined !== undefined} />
       <p role="status">{address && <Tag level={joined ? 'ok' : 'notice'}>{joined ? `${address} is a ${joined.role}` : `Waiting for ${address}`}</Tag>}</p>
     </details>
   );

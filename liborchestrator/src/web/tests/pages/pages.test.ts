@@ -307,6 +307,7 @@ test('leadership is transferred, a member removed, and another added', async () 
   const added = new Orchestrator();
   nodes.push(added);
   await added.start(sandbox, JSON.parse(await form.locator('pre').innerText()) as object);
+  await form.getByRole('button', { name: 'Admit' }).click();
   await form.getByText(`${address} is a follower`).waitFor();
   await page.close();
 }, 60_000);
