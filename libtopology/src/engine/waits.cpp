@@ -11,6 +11,7 @@
 #include "engine/configured_account.hpp"
 #include "engine/guards.hpp"
 #include "engine/log_scan.hpp"
+#include "mysql/server_error.hpp"
 
 namespace topology::operations {
 
@@ -90,12 +91,17 @@ bool may_await_search(const Operation& operation, const ReplicationChannel& chan
 
 // A source names its binary log only after it has accepted a GTID position.
 Done await_connection(Operation& operation, Server& replica, std::string channel) {
+  const auto begun = Clock::now();
+  // The receiver's former session may hold the source's last connection for a moment, so its next attempt counts.
+  const auto awaits_retry = [&](const ReplicationChannel& now) {
+    return now.last_io_errno == mysql::server_errno::too_many_connections && operation.row != nullptr &&
+           operation.row->kind != Kind::takeover && Clock::now() - begun < 1500ms;
+  };
   const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
     const auto* now = state.channel(channel);
-    return now == nullptr || !is_started(now->io_thread) || has_thread_error(*now) ||
+    return now == nullptr || !is_started(now->io_thread) || (has_thread_error(*now) && !awaits_retry(*now)) ||
            (now->io_thread == ThreadState::running && !now->read_coordinates.empty());
   };
-  const auto begun = Clock::now();
   for (;;) {
     const auto next_check = Clock::now() + 250ms;
     const auto decided = co_await await_state(operation, replica, is_decided, next_check);
