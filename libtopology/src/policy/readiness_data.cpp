@@ -9,6 +9,7 @@
 #include "policy/fleet_evidence.hpp"
 #include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/doubt.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
 #include "recovery/known_commits.hpp"
@@ -148,9 +149,13 @@ class DataPoints {
   // A failover discards nothing that a living replica holds and that a client may have been told of.
   void add_only_copy(const recovery::Contender& replica) {
     const auto& key = replica.state.key;
-    const auto reason = recovery::why_cannot_pass_on(*replica.instance, master_);
+    auto reason = recovery::why_cannot_pass_on(*replica.instance, master_);
     const auto* const channel = source_channel(replica.state, lost_);
     const auto verdict = std::ranges::find(choice_.verdicts, key, &recovery::InstanceVerdict::key);
+    if (reason.empty() && !master_.semi_sync.master_enabled && verdict->verdict == recovery::Verdict::excluded &&
+        !recovery::doubt_about_successor(replica, lost_, replicas_).empty()) {
+      reason = "has data in doubt";
+    }
     if (reason.empty() || channel == nullptr ||
         (channel->sql_delay.count() == 0 && verdict->verdict != recovery::Verdict::excluded)) {
       return;

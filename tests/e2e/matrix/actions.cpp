@@ -136,10 +136,12 @@ void kill_ahead_of_replicas(Cell& cell, Node& victim) {
   for (auto* replica : replicas) replica->thaw();
 }
 
-bool is_filtered_replica_ahead(Cell& cell) {
-  std::array<std::size_t, 2> most{};  // rows of the other replicas, and of the filtered ones
+// A replica with filters or errant rows cannot pass a transaction on.
+bool is_unfit_replica_ahead(Cell& cell) {
+  std::array<std::size_t, 2> most{};  // rows of the other replicas, and of the unfit ones
   for (auto* node : cell.living()) {
-    auto& rows = most.at(cell.filtered.contains(node) ? 1 : 0);
+    const bool is_unfit = cell.filtered.contains(node) || !node->column("SELECT id FROM app.errant").empty();
+    auto& rows = most.at(is_unfit ? 1 : 0);
     rows = std::max(rows, node->column("SELECT id FROM app.orders").size());
   }
   return most[1] > most[0];
@@ -196,7 +198,7 @@ Outcome cause_failure(Cell& cell, const Action& action) {
     // A replica that cannot apply may happen to hold the only copy of a commit. A retry must succeed once it can.
     const bool lacks_commit = !latest().successful && contains(cell.command("audit-recovery").output, "cannot get it");
     if (lacks_commit && has_warned &&
-        is_filtered_replica_ahead(cell)) {  // no other server can ever get all of that commit
+        is_unfit_replica_ahead(cell)) {  // no other server can ever get all of that commit
       cell.impaired[&victim] |= fail_over;
       outcome.predicted.reset();
     } else if (lacks_commit && is_expected && !is_all_with_standby) {
