@@ -22,7 +22,8 @@ std::vector<std::string> server_settings(const test::Certificate* certificate) {
 // Another address for a server, from which no connection tells where it leads.
 struct Proxy {
   explicit Proxy(const sandbox::Server& server)
-      : process({{"socat", "TCP-LISTEN:" + std::to_string(port.port()) + ",bind=127.0.0.1,fork,reuseaddr,nodelay",
+      : process({{"/usr/bin/env", "socat",
+                  "TCP-LISTEN:" + std::to_string(port.port()) + ",bind=127.0.0.1,fork,reuseaddr,nodelay",
                   "TCP:" + server.endpoint() + ",nodelay"},
                  {},
                  {},

@@ -120,11 +120,12 @@ TEST_CASE("waiting for a result takes no processor time") {
   CHECK(std::clock() - before < CLOCKS_PER_SEC / 5);
 }
 
-TEST_CASE("a server without TLS is used without it, also if an authority is named") {
+TEST_CASE("verify_if_offered verifies a server with TLS, and uses one without it") {
   EventLoop loop;
   auto options = options_for(server(), {"root", "very wrong"});
   options.tls.mode = TlsMode::verify_if_offered;
-  CHECK(connect_error(loop, options).code == Errc::access_denied);
+  const auto certificate = server().query("SELECT IFNULL(@@ssl_cert, '')").scalar();
+  CHECK(connect_error(loop, options).code == (certificate.empty() ? Errc::access_denied : Errc::tls_failed));
 }
 
 TEST_CASE("an answer of more than 64 MiB is refused by name") {

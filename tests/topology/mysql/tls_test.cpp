@@ -192,16 +192,6 @@ TEST_CASE("a server without TLS is refused when TLS is required, and used when i
   CHECK(cipher(loop, options).empty());
 }
 
-TEST_CASE("a killed server ends an encrypted connection without a signal") {
-  EventLoop loop;
-  const auto session = connect(loop, tls_options(TlsMode::required));
-  REQUIRE(session);
-  tls_server().server().kill();
-  const auto answer = loop.run((*session)->query("SELECT 1", in(5s)));
-  REQUIRE_FALSE(answer);
-  CHECK(answer.error().code == Errc::connection_lost);
-}
-
 TEST_CASE("a program that does not ignore SIGPIPE survives a write to a closed connection") {
   EventLoop loop;
   const auto options = tls_options(TlsMode::required);
@@ -214,4 +204,14 @@ TEST_CASE("a program that does not ignore SIGPIPE survives a write to a closed c
   session.reset();
   CHECK(std::signal(SIGPIPE, before) == SIG_DFL);
   tls_server().server().execute("SET GLOBAL max_allowed_packet = DEFAULT");
+}
+
+TEST_CASE("a killed server ends an encrypted connection without a signal") {
+  EventLoop loop;
+  const auto session = connect(loop, tls_options(TlsMode::required));
+  REQUIRE(session);
+  tls_server().server().kill();
+  const auto answer = loop.run((*session)->query("SELECT 1", in(5s)));
+  REQUIRE_FALSE(answer);
+  CHECK(answer.error().code == Errc::connection_lost);
 }
