@@ -191,6 +191,7 @@ class InstanceProber::State {
     session_ = std::move(*session);
     connected_at_ = Clock::now();
     schedule_ = {};
+    compare_tls_key();
     session_->set_lost_handler([this] {
       if (lost_handler_) {
         lost_handler_();
@@ -201,6 +202,18 @@ class InstanceProber::State {
       session_.reset();
     }
     co_return learned;
+  }
+
+  // Without an authority, a key that differs from the last one is the only sign of an impostor.
+  void compare_tls_key() {
+    const auto key = session_->tls_cipher().empty() ? std::nullopt : std::optional(session_->tls_key());
+    const auto before = std::exchange(tls_key_, key);
+    const auto mode = settings_->tls.mode;
+    const bool is_verified = key && mode != TlsMode::preferred && mode != TlsMode::required;
+    if (before && before != key && !is_verified && mode != TlsMode::off) {
+      tls_warning_ = {"TLS", key ? "the server has another key than before; set MySQLTopologySSLCAFile to verify it"
+                                 : "the server no longer offers TLS; set MySQLTopologyUseMutualTLS to require it"};
+    }
   }
 
   // The first round trip of a connection.
@@ -408,6 +421,9 @@ class InstanceProber::State {
     auto decoded = decode(results, context);
     ProbeOutcome outcome{make_error(Errc::canceled, "")};
     outcome.warnings = schedule_.warnings();
+    if (auto warning = std::exchange(tls_warning_, std::nullopt)) {
+      outcome.warnings.push_back(*std::move(warning));
+    }
     outcome.listing = listing_of(results.get(Part::replicas), results.get(Part::dump_threads), key_);
     for (const auto& warning : decoded.warnings) {
       if (warning.part == name_of(Part::dump_threads)) {
@@ -436,6 +452,8 @@ class InstanceProber::State {
   std::unique_ptr<Session> session_;
   std::shared_ptr<const Instance> known_;  // who must answer at an old address
   Instant connected_at_{};
+  std::optional<std::string> tls_key_;       // of the last connection, if it had TLS
+  std::optional<ProbeWarning> tls_warning_;  // for the next outcome
   ServerVersion version_;
   const Dialect* dialect_ = nullptr;
   std::vector<Statement> statements_;

@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 #include <sys/socket.h>
 
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
@@ -233,6 +234,21 @@ class MariadbConnection final : public ClientConnection {
   std::string_view tls_cipher() const noexcept override {
     const char* cipher = mysql_get_ssl_cipher(handle());
     return cipher == nullptr ? "" : cipher;
+  }
+
+  // Version 3.3 has no call for the certificate, but ma_tls.h declares where its OpenSSL session is.
+  std::string tls_key() const override {
+    const auto* const io = handle_.net.pvio;
+    if (io == nullptr || io->ctls == nullptr || !uses_openssl()) {
+      return {};
+    }
+    const auto* const certificate = SSL_get0_peer_certificate(static_cast<const SSL*>(io->ctls->ssl));
+    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+    unsigned size = 0;
+    if (certificate == nullptr || X509_pubkey_digest(certificate, EVP_sha256(), digest.data(), &size) != 1) {
+      return {};
+    }
+    return {digest.begin(), digest.begin() + size};
   }
 
   std::uint64_t connection_id() const noexcept override { return handle_.thread_id; }

@@ -148,4 +148,8 @@ std::string_view Session::tls_cipher() const noexcept {
   return is_alive() ? connection_->client()->tls_cipher() : "";
 }
 
+std::string Session::tls_key() const {
+  return is_alive() ? connection_->client()->tls_key() : "";
+}
+
 }  // namespace topology::mysql

@@ -68,6 +68,7 @@ class ConnectionWithoutSigpipe final : public ClientConnection {
   int socket() const noexcept override { return inner_->socket(); }
   std::string_view server_version() const noexcept override { return inner_->server_version(); }
   std::string_view tls_cipher() const noexcept override { return inner_->tls_cipher(); }
+  std::string tls_key() const override { return inner_->tls_key(); }
   std::uint64_t connection_id() const noexcept override { return inner_->connection_id(); }
 
  private:

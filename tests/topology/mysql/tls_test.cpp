@@ -1,4 +1,5 @@
 // Tests of TLS against a real server: each mode, client certificates, deadlines and loss on encrypted connections.
+#include <algorithm>
 #include <csignal>
 #include <string>
 
@@ -6,6 +7,7 @@
 #include "certificates.hpp"
 #include "event_loop.hpp"
 #include "sandbox_server.hpp"
+#include "topology/mysql/instance_prober.hpp"
 #include "topology/mysql/session.hpp"
 
 using namespace std::chrono_literals;
@@ -117,6 +119,32 @@ TEST_CASE("an account that demands a client certificate is served with it") {
   options.tls.certificate_file = files.certificate;
   options.tls.key_file = files.key;
   CHECK_FALSE(cipher(loop, options).empty());
+}
+
+TEST_CASE("a prober without an authority reports a new key once") {
+  EventLoop loop;
+  const auto options = tls_options(TlsMode::preferred);
+  const auto session = connect(loop, options);
+  REQUIRE(session);
+  if ((*session)->tls_key().empty()) {
+    SKIP("MySQL's client library hides the server's certificate");
+  }
+  auto settings = std::make_shared<ProbeSettings>();
+  settings->credentials = options.credentials;
+  InstanceProber prober(loop.executor(), options.server, settings);
+  const auto warnings_of_new_connection = [&] {
+    prober.close();
+    const auto outcome = loop.run(prober.probe(in(10s)));
+    REQUIRE(outcome.instance);
+    return std::ranges::count(outcome.warnings, "TLS", &topology::ProbeWarning::part);
+  };
+  CHECK(warnings_of_new_connection() == 0);
+  CHECK(warnings_of_new_connection() == 0);
+  std::ignore = tls_server().authority.issue("server", "DNS:localhost");
+  const bool is_mariadb = (*session)->server_version().find("MariaDB") != std::string_view::npos;
+  tls_server().server().execute(is_mariadb ? "FLUSH LOCAL SSL" : "ALTER INSTANCE RELOAD TLS");
+  CHECK(warnings_of_new_connection() == 1);
+  CHECK(warnings_of_new_connection() == 0);
 }
 
 TEST_CASE("a missing certificate file is an error of TLS") {
