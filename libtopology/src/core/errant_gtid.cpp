@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "core/outside_channels.hpp"
 #include "topology/detail/ascii.hpp"
@@ -32,21 +33,21 @@ void for_each_part(std::string_view text, Function&& function) {
   }
 }
 
-bool has_part(std::string_view text, std::string_view wanted) {
-  bool found = false;
-  for_each_part(text, [&](std::string_view part) { found = found || part == wanted; });
-  return found;
-}
-
 // Without the parts that one look tells to be of no interest: those of the given UUIDs, and those that the other text
 // has in the same letters. What is left of a healthy replica is nothing, and most replicas are healthy.
 std::string without_plain_parts(std::string_view text, std::span<const std::string> uuids, std::string_view other) {
   std::string rest;
+  if (text == other) {
+    return rest;
+  }
+  std::vector<std::string_view> others;
+  for_each_part(other, [&](std::string_view part) { others.push_back(part); });
+  std::ranges::sort(others);
   for_each_part(text, [&](std::string_view part) {
     const auto is_of = [part](const std::string& uuid) {
       return part.size() > uuid.size() && part.starts_with(uuid) && part[uuid.size()] == ':';
     };
-    if (std::none_of(uuids.begin(), uuids.end(), is_of) && !has_part(other, part)) {
+    if (std::none_of(uuids.begin(), uuids.end(), is_of) && !std::ranges::binary_search(others, part)) {
       rest += (rest.empty() ? "" : ",") + std::string(part);
     }
   });

@@ -89,6 +89,29 @@ TransactionSet sent_by(const ServerModel::Server& source) {
   return state.binlog_state.empty() ? applied : applied.united(TransactionSet(state.binlog_state));
 }
 
+// Returns whether the set has grown.
+bool extend(TransactionSet& set, const TransactionSet& more) {
+  if (set == more) {
+    return false;
+  }
+  const auto before = std::exchange(set, set.united(more));
+  return before != set;
+}
+
+// Returns whether the server has more than before.
+bool apply_received(ServerModel::Server& replica) {
+  auto& state = replica.state;
+  // A server may have a position in a domain that it has never logged.
+  const bool has_log = replica.is_real || !state.binlog_state.empty();
+  if (state.received == state.executed && (has_log || state.received.mariadb() == nullptr)) {
+    return false;
+  }
+  const auto executed = state.executed;
+  const auto logged = state.binlog_state;
+  add_executed(state, has_log ? state.received.subtracted(state.executed) : state.received);
+  return state.executed != executed || state.binlog_state != logged;
+}
+
 // A refused login follows the replica to another source, unless it gets an account. Other errors concern one source.
 bool stays_disconnected(const ReplicationChannel& seen, const SourceChange& change) {
   constexpr std::uint32_t access_denied = 1045;
@@ -166,6 +189,28 @@ void reset_gtids(ServerState& state, const ResetGtids& reset) {
 
 }  // namespace
 
+// What each source sends, computed once for all of its replicas.
+class ServerModel::Sent {
+ public:
+  struct Transactions {
+    TransactionSet set;
+    std::string text;
+  };
+
+  const Transactions& by(const Server& source) {
+    const auto [found, is_new] = known_.try_emplace(&source);
+    if (is_new) {
+      found->second.set = sent_by(source);
+      found->second.text = found->second.set.to_string();
+    }
+    return found->second;
+  }
+  void forget(const Server& changed) { known_.erase(&changed); }
+
+ private:
+  std::map<const Server*, Transactions> known_;
+};
+
 InstanceKey ServerModel::source_key(const ReplicationChannel& channel) const {
   if (!servers.contains(channel.source)) {
     // Until a moved receiver connects, it shows the server id of its former source.
@@ -186,7 +231,8 @@ InstanceKey ServerModel::source_key(const ReplicationChannel& channel) const {
 }
 
 ServerModel::Server* ServerModel::source_of(const ReplicationChannel& channel) {
-  const auto found = servers.find(source_key(channel));
+  auto found = servers.find(channel.source);
+  found = found == servers.end() ? servers.find(source_key(channel)) : found;
   return found == servers.end() ? nullptr : &found->second;
 }
 
@@ -263,8 +309,9 @@ void ServerModel::apply(Server& server, const Change& change) {
   replicate();
 }
 
-void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
+bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sent& sent) {
   auto& state = replica.state;
+  bool has_changed = false;
   auto* const source = is_started(channel.io_thread) ? source_of(channel) : nullptr;
   if (const auto seen = replica.disconnected.find(channel.name);
       seen != replica.disconnected.end() && is_started(channel.io_thread)) {
@@ -275,13 +322,14 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
   } else if (source != nullptr && source->is_dead && source->state.key != source_key(channel)) {
     // The source has never been read, and its receivers have not noticed its death yet. They keep what they have.
   } else if (source != nullptr) {
-    const auto sent = sent_by(*source);
+    const auto& [set, text] = sent.by(*source);
+    has_changed = channel.io_thread != ThreadState::running || channel.retrieved_gtid_set != text;
     channel.io_thread = ThreadState::running;
     channel.source_server_id = source->state.server_id;
     channel.source_uuid = source->state.server_uuid;
     channel.read_coordinates = source->log_position;
-    channel.retrieved_gtid_set = sent.to_string();
-    state.received = state.received.united(sent);
+    channel.retrieved_gtid_set = text;
+    has_changed = extend(state.received, set) || has_changed;
     state.semi_sync.replica_status = state.semi_sync.replica_enabled;
     source->state.semi_sync.master_clients += state.semi_sync.replica_status ? 1 : 0;
   } else if (awaits_backlogs && replica.is_real && channel.io_thread == ThreadState::running) {
@@ -289,32 +337,41 @@ void ServerModel::replicate(Server& replica, ReplicationChannel& channel) {
     for (const auto& [key, other] : servers) {
       const auto same = std::ranges::find(other.state.channels, channel.source, &ReplicationChannel::source);
       if (same != other.state.channels.end() && same->io_thread == ThreadState::running) {
-        state.received = state.received.united(retrieved_by(other.state, *same));
+        has_changed = extend(state.received, retrieved_by(other.state, *same)) || has_changed;
       }
     }
   } else if (!is_started(channel.io_thread)) {
     state.semi_sync.replica_status = false;
   }
-  if (channel.sql_thread == ThreadState::running && channel.sql_delay.count() == 0 && !replica.backlog) {
-    channel.exec_coordinates = channel.read_coordinates;
-    // A server may have a position in a domain that it has never logged.
-    const bool has_log = replica.is_real || !state.binlog_state.empty();
-    add_executed(state, has_log ? state.received.subtracted(state.executed) : state.received);
+  return has_changed;
+}
+
+bool ServerModel::replicate(Server& replica, ReplicationChannel& channel, Sent& sent) {
+  const bool has_received = receive(replica, channel, sent);
+  if (channel.sql_thread != ThreadState::running || channel.sql_delay.count() != 0 || replica.backlog) {
+    return has_received;
   }
+  channel.exec_coordinates = channel.read_coordinates;
+  if (!apply_received(replica)) {
+    return has_received;
+  }
+  sent.forget(replica);
+  return true;
 }
 
 // One pass for each server is enough for the longest chain.
 void ServerModel::replicate() {
-  for (std::size_t pass = 0; pass < std::min<std::size_t>(servers.size(), 8); ++pass) {
+  Sent sent;
+  bool has_changed = true;
+  for (auto passes = std::min<std::size_t>(servers.size(), 8); has_changed && passes > 0; --passes) {
+    has_changed = false;
     for (auto& [key, server] : servers) {
       server.state.semi_sync.master_clients = 0;
       server.state.semi_sync.replica_status = server.state.semi_sync.replica_status && !server.state.channels.empty();
     }
     for (auto& [key, server] : servers) {
       for (auto& channel : server.state.channels) {
-        if (!server.is_dead) {
-          replicate(server, channel);
-        }
+        has_changed = (!server.is_dead && replicate(server, channel, sent)) || has_changed;
       }
     }
   }

@@ -64,8 +64,12 @@ class ServerModel {
   [[nodiscard]] InstanceKey source_key(const ReplicationChannel& channel) const;
 
  private:
+  class Sent;
+
   [[nodiscard]] Server* source_of(const ReplicationChannel& channel);
-  void replicate(Server& replica, ReplicationChannel& channel);
+  // Both return whether they have changed something that another channel may depend on.
+  bool receive(Server& replica, ReplicationChannel& channel, Sent& sent);
+  bool replicate(Server& replica, ReplicationChannel& channel, Sent& sent);
 };
 
 }  // namespace topology::mysql
