@@ -76,6 +76,21 @@ TEST_CASE("each change is told by its topic, once") {
   CHECK(watched.changes() == "[]");
 }
 
+TEST_CASE("a probe that finds nothing new is a change for a page, but not for a tool") {
+  Watched watched;
+  const auto changes_for_a_tool = [&](const auto& change) {
+    auto server = sample::instance("db1", 1);
+    change(server);
+    watched.fixture.fleet.known = sample::topology_of({sample::observed(std::move(server))});
+    const auto told = watched.feed().latest();
+    CHECK(watched.changes().find("topology") != std::string::npos);
+    return watched.feed().changed_since(told, api::ChangeFeed::Probes::do_not_count);
+  };
+  changes_for_a_tool([](topology::Instance&) {});
+  CHECK(changes_for_a_tool([](topology::Instance& server) { server.uptime = std::chrono::seconds(5); }) == "[]");
+  CHECK(changes_for_a_tool([](topology::Instance& server) { server.read_only = true; }) == R"(["topology"])");
+}
+
 TEST_CASE("a recovery changes when it begins, with each step, and when it is acknowledged") {
   Watched watched;
   watched.changes();

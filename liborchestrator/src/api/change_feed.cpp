@@ -2,6 +2,7 @@
 #include "api/change_feed.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "api/group_json.hpp"
@@ -24,6 +25,35 @@ constexpr std::chrono::milliseconds follower_pause{500};
 template <class T>
 bool is_same(const std::weak_ptr<const T>& before, const std::shared_ptr<const T>& now) {
   return !before.owner_before(now) && !now.owner_before(before);
+}
+
+// The counters of a server rise with the clock and with the probes themselves.
+bool is_same_but_counters(const topology::Instance* before, const topology::Instance* now) {
+  if (before == now || before == nullptr || now == nullptr) {
+    return before == now;
+  }
+  auto earlier = *before;
+  earlier.uptime = now->uptime;
+  earlier.bytes_received = now->bytes_received;
+  earlier.connections = now->connections;
+  if (std::chrono::abs(earlier.started - now->started) <= std::chrono::seconds(1)) {
+    earlier.started = now->started;
+  }
+  return earlier == *now;
+}
+
+bool is_same_but_probes(const topology::Topology& before, const topology::Topology& now) {
+  const auto facts_of_cluster = [](const topology::Cluster& each) {
+    return std::tie(each.id, each.name, each.alias, each.domain, each.members, each.is_guest);
+  };
+  const auto facts_of = [](const topology::Node& each) {
+    const auto& seen = *each.observation;
+    return std::tie(seen.key, seen.check.last_check_valid, seen.warnings, each.master, each.errant_gtid_set);
+  };
+  return std::ranges::equal(before.clusters(), now.clusters(), {}, facts_of_cluster, facts_of_cluster) &&
+         std::ranges::equal(before.nodes(), now.nodes(), [&](const auto& left, const auto& right) {
+           return facts_of(left) == facts_of(right) && is_same_but_counters(left.instance(), right.instance());
+         });
 }
 
 // What changes by the clock alone (seconds since the last check …) is left out.
@@ -65,12 +95,14 @@ void ChangeFeed::note(Topic topic) {
   last_change_[static_cast<std::size_t>(topic)] = ++latest_;
 }
 
-std::string ChangeFeed::changed_since(Sequence sequence) const {
+std::string ChangeFeed::changed_since(Sequence sequence, Probes probes) const {
   JsonWriter out;
   out.begin_array();
   for (std::size_t at = 0; at < topic_count; ++at) {
-    if (last_change_[at] > sequence) {
-      out.text(to_string(static_cast<Topic>(at)));
+    const auto topic = static_cast<Topic>(at);
+    if (last_change_[at] > sequence ||
+        (topic == Topic::topology && probes == Probes::count && last_probe_ > sequence)) {
+      out.text(to_string(topic));
     }
   }
   return out.end_array().take();
@@ -87,16 +119,18 @@ void ChangeFeed::compare(Topic topic, std::string now) {
 void ChangeFeed::look_at_memory() {
   const auto status = services_->group();
   if (status.role == GroupRole::leader) {
-    const auto topology = services_->fleet.topology();
-    if (!is_same(topology_, topology)) {
-      topology_ = topology;
-      note(Topic::topology);
+    if (const auto before = std::exchange(topology_, services_->fleet.topology()); before != topology_) {
+      last_probe_ = ++latest_;
+      if (before == nullptr || !is_same_but_probes(*before, *topology_)) {
+        note(Topic::topology);
+      }
     }
     compare(Topic::findings, text_of(*services_->recoveries.analysis()));
     compare(Topic::stores, std::to_string(services_->masters.revision()));
     compare(Topic::progress, text_of(services_->recoveries.live_steps(), services_->now()));
   } else if (looked_at_ - told_by_follower_at_ >= follower_pause) {
     told_by_follower_at_ = looked_at_;
+    topology_.reset();
     note(Topic::topology);
     note(Topic::findings);
     note(Topic::group);

@@ -44,8 +44,10 @@ class ChangeFeed {
   // Suspends while the state is read; returns at once when the last look is a moment old.
   [[nodiscard]] boost::asio::awaitable<void> look(std::chrono::steady_clock::time_point now);
   [[nodiscard]] Sequence latest() const noexcept { return latest_; }
+  // A page shows when each server was last seen, so for a page every probe is a change of the topology.
+  enum class Probes { count, do_not_count };
   // Topics with a change after that one, as a JSON list; "[]" when there are none.
-  [[nodiscard]] std::string changed_since(Sequence sequence) const;
+  [[nodiscard]] std::string changed_since(Sequence sequence, Probes probes = Probes::count) const;
 
  private:
   void note(Topic topic);
@@ -59,7 +61,8 @@ class ChangeFeed {
   std::chrono::steady_clock::time_point told_by_follower_at_{};
   std::array<Sequence, topic_count> last_change_{};
   Sequence latest_ = 0;
-  std::weak_ptr<const topology::Topology> topology_;
+  Sequence last_probe_ = 0;
+  std::shared_ptr<const topology::Topology> topology_;
   std::weak_ptr<const state::Annotations> annotations_;
   // Texts to compare; nothing before the first look, which makes all of them new.
   std::array<std::optional<std::string>, topic_count> texts_;

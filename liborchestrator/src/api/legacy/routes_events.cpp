@@ -105,14 +105,15 @@ asio::awaitable<http::Response> wait_for_change(std::shared_ptr<Streams> streams
   asio::steady_timer timer(executor);
   auto& feed = streams->feed;
   co_await feed.look(Clock::now());
-  while (feed.latest() == told && Clock::now() < deadline) {
+  const auto topics = [&feed, told] { return feed.changed_since(told, ChangeFeed::Probes::do_not_count); };
+  while (topics() == "[]" && Clock::now() < deadline) {
     timer.expires_at(std::min(deadline, Clock::now() + pause_between_looks));
     co_await timer.async_wait(asio::use_awaitable);
     co_await feed.look(Clock::now());
   }
   JsonWriter out;
   out.begin_object().key("cursor").text(streams->run + "." + std::to_string(feed.latest()));
-  co_return json_response(out.key("topics").raw(feed.changed_since(told)).end_object().take());
+  co_return json_response(out.key("topics").raw(topics()).end_object().take());
 }
 
 // The answer repeats the id from which the stream goes on.
