@@ -90,7 +90,9 @@ std::optional<std::uint64_t> id_of(std::string_view text) {
 state::Page page_of(const http::RequestContext& context) {
   constexpr std::uint64_t size = 20;
   constexpr std::uint64_t last = 1'000'000'000;
-  const auto page = std::min(parse_number<std::uint64_t>(context.parameters["page"]).value_or(0), last);
+  const std::string_view text = context.parameters["page"];
+  const bool is_number = !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+  const auto page = is_number ? std::min(parse_number<std::uint64_t>(text).value_or(last), last) : 0;
   return {.skipped = page * size, .size = size};
 }
 

@@ -114,8 +114,9 @@ struct RequestChecks {
 };
 
 std::string text_too_long(const http::RequestContext& context) {
-  constexpr std::array<std::pair<std::string_view, std::size_t>, 7> limits{{{"tag", 1024},
-                                                                            {"tagName", 1024},
+  constexpr std::array<std::pair<std::string_view, std::size_t>, 8> limits{{{"tag", 1024},
+                                                                            {"pool", 255},
+                                                                            {"tagName", 255},
                                                                             {"tagValue", 1024},
                                                                             {"owner", 1024},
                                                                             {"alias", 1024},

@@ -34,18 +34,18 @@ std::int64_t seconds_of_unit(char unit) {
 }  // namespace
 
 topology::Result<seconds> parse_simple_duration(std::string_view text) {
-  const auto refused = [&] {
-    return topology::make_error(topology::Errc::parse_error, "Cannot parse simple time: " + std::string(text) +
-                                                                 " (expected a number with s, m, h, d or w: 90m)");
+  const auto refused = [&](const std::string& cause) {
+    return topology::make_error(topology::Errc::parse_error,
+                                "Cannot parse simple time: " + std::string(text) + " (" + cause + ")");
   };
   const auto unit = text.empty() ? 0 : seconds_of_unit(text.back());
   if (unit == 0 || text.size() < 2 || text.find_first_not_of("0123456789") != text.size() - 1) {
-    return refused();
+    return refused("expected a number with s, m, h, d or w: 90m");
   }
   std::int64_t count = 0;
   const auto [stop, code] = std::from_chars(text.data(), text.data() + text.size() - 1, count);
   if (code != std::errc{} || stop != &text.back() || count > longest.count() / unit) {
-    return refused();
+    return refused("the limit is 100 years");
   }
   return seconds(count * unit);
 }

@@ -16,12 +16,21 @@ TEST_CASE("a duration is a number and a unit") {
 }
 
 TEST_CASE("anything else is no duration") {
-  for (const auto* text : {"", "s", "10", "-1s", "1.5h", "10 m", "1h30m", "10M", "99999999999999999999s", "9999999w"}) {
+  for (const auto* text : {"", "s", "10", "-1s", "1.5h", "10 m", "1h30m", "10M"}) {
     CAPTURE(text);
     const auto duration = parse_simple_duration(text);
     REQUIRE_FALSE(duration);
     CHECK(duration.error().context ==
           "Cannot parse simple time: " + std::string(text) + " (expected a number with s, m, h, d or w: 90m)");
+  }
+}
+
+TEST_CASE("a duration that is too long names the limit") {
+  for (const auto* text : {"99999999999999999999s", "20000w"}) {
+    CAPTURE(text);
+    const auto duration = parse_simple_duration(text);
+    REQUIRE_FALSE(duration);
+    CHECK(duration.error().context.ends_with("(the limit is 100 years)"));
   }
 }
 
