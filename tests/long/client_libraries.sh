@@ -37,7 +37,7 @@ cmake -G Ninja -S "$ROOT" -B "$second" "$@" -DORCHESTRATOR_MYSQL_CLIENT=mysql \
 cmake --build "$second" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(job_count)}" \
   --target orchestrator orchestrator-client client_library_on_{mariadb,mysql}
 
-"$second/bin/client_library_on_mariadb"
-"$second/bin/client_library_on_mysql"
+"$second/bin/client_library_on_mariadb" '~[connector-c]'
+"$second/bin/client_library_on_mysql" '~[connector-c]'
 fail_over "$build" libmariadb
 fail_over "$second" libmysqlclient

@@ -188,4 +188,8 @@ std::string_view Session::tls_cipher() const noexcept {
   return {};
 }
 
+std::string Session::tls_key() const {
+  return {};
+}
+
 }  // namespace topology::mysql

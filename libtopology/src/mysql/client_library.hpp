@@ -75,7 +75,7 @@ class ClientConnection {
   [[nodiscard]] virtual int socket() const noexcept = 0;
   [[nodiscard]] virtual std::string_view server_version() const noexcept = 0;
   [[nodiscard]] virtual std::string_view tls_cipher() const noexcept = 0;
-  // The SHA-256 digest of the server's public key; empty without TLS, or if the library hides the certificate.
+  // The SHA-256 digest of the server's public key if nothing has verified it, and the library shows it.
   [[nodiscard]] virtual std::string tls_key() const { return {}; }
   [[nodiscard]] virtual std::uint64_t connection_id() const noexcept = 0;
 };

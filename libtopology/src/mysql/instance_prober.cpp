@@ -208,9 +208,8 @@ class InstanceProber::State {
   void compare_tls_key() {
     const auto key = session_->tls_cipher().empty() ? std::nullopt : std::optional(session_->tls_key());
     const auto before = std::exchange(tls_key_, key);
-    const auto mode = settings_->tls.mode;
-    const bool is_verified = key && mode != TlsMode::preferred && mode != TlsMode::required;
-    if (before && before != key && !is_verified && mode != TlsMode::off) {
+    const bool has_other_key = before && key && before != key && !before->empty() && !key->empty();
+    if (has_other_key || (before && !key && settings_->tls.mode != TlsMode::off)) {
       tls_warning_ = {"TLS", key ? "the server has another key than before; set MySQLTopologySSLCAFile to verify it"
                                  : "the server no longer offers TLS; set MySQLTopologyUseMutualTLS to require it"};
     }

@@ -7,7 +7,6 @@
 #include <openssl/x509.h>
 #include <sys/socket.h>
 
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
@@ -123,7 +122,7 @@ class MariadbConnection final : public ClientConnection {
     attempt_ = attempt;
     forget_tls_errors(attempt_.tls);
     apply_options();
-    const UnverifiedTls scope(skips_verification_);
+    const UnverifiedTls scope(skips_verification_ ? &unverified_key_ : nullptr);
     errno = 0;
     return finish_connect(
         begin(Operation::connect,
@@ -236,20 +235,7 @@ class MariadbConnection final : public ClientConnection {
     return cipher == nullptr ? "" : cipher;
   }
 
-  // Version 3.3 has no call for the certificate, but ma_tls.h declares where its OpenSSL session is.
-  std::string tls_key() const override {
-    const auto* const io = handle_.net.pvio;
-    if (io == nullptr || io->ctls == nullptr || !uses_openssl()) {
-      return {};
-    }
-    const auto* const certificate = SSL_get0_peer_certificate(static_cast<const SSL*>(io->ctls->ssl));
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    if (certificate == nullptr || X509_pubkey_digest(certificate, EVP_sha256(), digest.data(), &size) != 1) {
-      return {};
-    }
-    return {digest.begin(), digest.begin() + size};
-  }
+  std::string tls_key() const override { return unverified_key_; }
 
   std::uint64_t connection_id() const noexcept override { return handle_.thread_id; }
 
@@ -284,7 +270,7 @@ class MariadbConnection final : public ClientConnection {
       case Operation::none:
         return {};
       case Operation::connect: {
-        const UnverifiedTls scope(skips_verification_);
+        const UnverifiedTls scope(skips_verification_ ? &unverified_key_ : nullptr);
         errno = 0;
         return finish_connect(begin(operation_, mysql_real_connect_cont(&connected_, &handle_, status)));
       }
@@ -371,6 +357,7 @@ class MariadbConnection final : public ClientConnection {
   bool is_port_closed_ = false;
   bool skips_verification_ = false;
   bool rests_long_ = false;
+  std::string unverified_key_;
   std::size_t stack_bytes_ = 0;
   std::chrono::steady_clock::time_point last_query_ = std::chrono::steady_clock::now();
   std::uint64_t queries_ = 0;

@@ -121,14 +121,11 @@ TEST_CASE("an account that demands a client certificate is served with it") {
   CHECK_FALSE(cipher(loop, options).empty());
 }
 
-TEST_CASE("a prober without an authority reports a new key once") {
+TEST_CASE("a prober without an authority reports a new key once", "[connector-c]") {
   EventLoop loop;
   const auto options = tls_options(TlsMode::preferred);
   const auto session = connect(loop, options);
   REQUIRE(session);
-  if ((*session)->tls_key().empty()) {
-    SKIP("MySQL's client library hides the server's certificate");
-  }
   auto settings = std::make_shared<ProbeSettings>();
   settings->credentials = options.credentials;
   InstanceProber prober(loop.executor(), options.server, settings);
