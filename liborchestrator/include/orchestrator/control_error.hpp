@@ -12,6 +12,8 @@
 #include <system_error>
 #include <vector>
 
+#include "orchestrator/detail/result_exception.hpp"
+
 namespace topology::operations {
 struct Report;
 }
@@ -84,7 +86,7 @@ struct ControlError {
   }
   // Makes ControlResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const ControlError& error, const boost::source_location&) {
-    throw std::system_error(error.error_code(), error.message);
+    throw detail::ResultException(error.error_code(), std::string(name_of(error.code)) + ": " + error.message);
   }
 };
 

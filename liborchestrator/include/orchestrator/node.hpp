@@ -16,6 +16,7 @@
 
 #include "kvstore/kv_store.hpp"
 #include "orchestrator/control.hpp"
+#include "orchestrator/detail/result_exception.hpp"
 #include "orchestrator/log.hpp"
 #include "orchestrator/node_ports.hpp"
 #include "orchestrator/settings.hpp"
@@ -47,7 +48,7 @@ struct NodeError {
 
   // Makes NodeResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const NodeError& error, const boost::source_location&) {
-    throw std::system_error(error.error_code(), error.message);
+    throw detail::ResultException(error.error_code(), error.message);
   }
 };
 

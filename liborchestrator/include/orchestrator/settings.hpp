@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "orchestrator/detail/result_exception.hpp"
 #include "orchestrator/diagnostic.hpp"
 #include "orchestrator/log.hpp"
 
@@ -33,7 +34,7 @@ struct SettingsError {
 
   // Makes SettingsResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const SettingsError& error, const boost::source_location&) {
-    throw std::system_error(error_code(), error.message());
+    throw detail::ResultException(error_code(), error.message());
   }
 };
 
