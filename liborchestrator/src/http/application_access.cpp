@@ -134,6 +134,10 @@ boost::asio::awaitable<Admission> Application::admit(const Request& request) {
 // which no foreign page can send.
 std::optional<Response> Application::refusal_of_action(const Route& route, const Request& request) const {
   if (!route.acts()) {
+    // The page cannot see the answer, but some of these routes search binary logs or wait for a server.
+    if (route.access == Access::authorized && request.headers.find("Sec-Fetch-Site").value_or("").ends_with("-site")) {
+      return text_response(403, "403 forbidden: this route refuses the pages of other sites");
+    }
     return std::nullopt;
   }
   if (authenticator_.policy().mutations == Mutations::refused) {

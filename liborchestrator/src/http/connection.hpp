@@ -59,9 +59,9 @@ class Reservation {
   Reservation(const Reservation&) = delete;
   Reservation& operator=(const Reservation&) = delete;
 
-  // At most once. False when others have taken the room.
+  // At most once. False when there is no room.
   [[nodiscard]] bool take(std::size_t bytes) {
-    if (sum_ > 0 && sum_ + bytes > limit_) {
+    if (sum_ + bytes > limit_) {
       return false;
     }
     bytes_ = bytes;
@@ -216,7 +216,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
     occupation_ = Occupation::busy;
     Reservation room(site_->pending_answer_bytes, limits().pending_answer_bytes);
     if (response.is_repeatable && response.body.size() > limits().small_answer_bytes &&
-        !room.take(response.body.size())) {
+        !room.take(std::min(response.body.size(), limits().pending_answer_bytes))) {
       std::string().swap(response.body);  // an assignment would keep the memory
       response =
           text_response(503, "503 other clients have not yet read " +
