@@ -152,12 +152,12 @@ class DataPoints {
     auto reason = recovery::why_cannot_pass_on(*replica.instance, master_);
     const auto* const channel = source_channel(replica.state, lost_);
     const auto verdict = std::ranges::find(choice_.verdicts, key, &recovery::InstanceVerdict::key);
-    if (reason.empty() && !master_.semi_sync.master_enabled && verdict->verdict == recovery::Verdict::excluded &&
+    const bool is_excluded = verdict != choice_.verdicts.end() && verdict->verdict == recovery::Verdict::excluded;
+    if (reason.empty() && !master_.semi_sync.master_enabled && is_excluded &&
         !recovery::doubt_about_successor(replica, lost_, replicas_).empty()) {
       reason = "has data in doubt";
     }
-    if (reason.empty() || channel == nullptr ||
-        (channel->sql_delay.count() == 0 && verdict->verdict != recovery::Verdict::excluded)) {
+    if (reason.empty() || channel == nullptr || (channel->sql_delay.count() == 0 && !is_excluded)) {
       return;
     }
     const auto problem = format("{}: if only it has the last transaction, a failover {}", reason,
