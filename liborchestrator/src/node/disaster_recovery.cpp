@@ -115,8 +115,8 @@ group::Result<std::string> found_from_backup(const Configuration& configuration,
   auto report = found(configuration, *options, {std::move(*backup), original.configuration, {}});
   if (report) {
     *report +=
-        "Warning: tokens that were revoked after the backup are valid again. List the API tokens with "
-        "orchestrator-client api-tokens, and remove such tokens with revoke-api-token.\n";
+        "API tokens have ended, so create new ones. Browser logins and tokens of release 0.7 that were revoked after "
+        "the backup are valid again; orchestrator-client api-tokens lists the tokens.\n";
   }
   return report;
 }
