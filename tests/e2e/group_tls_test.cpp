@@ -176,9 +176,11 @@ TEST_CASE("a certificate of the same authority joins only once RaftSSLValidNames
                          {"RaftSSLPrivateKeyFile", e2e::quoted(own.key_file())}};
   };
   GroupOfServers group(1, settings(member));
+  group[0].configure({{"AuthenticationMethod", R"("none")"}});
   CHECK(contains(group.command(0, {"check-config"}).output, "warning: RaftSSLValidNames"));
   group[0].configure({{"RaftSSLValidNames", R"(["orc1.example.com"])"}});
   CHECK_FALSE(contains(group.command(0, {"check-config"}).output, "RaftSSLValidNames"));
+  group[0].configure({{"AuthenticationMethod", R"("")"}});
   group.start();
   const auto newcomer = group.add(settings(wiki));
   group[newcomer].start();

@@ -235,7 +235,9 @@ TEST_CASE("Restore refuses a damaged file, a directory with a log and a live gro
   require_done(restored);
   CHECK(e2e::contains(restored.output, "revoked after the backup are valid again"));
   CHECK(e2e::contains(restored.output, "previous state is kept in tables"));
-  group.start();  // node1 still has its old log
+  group[0].start();
+  group[1].start();  // it still has its old log
+  CHECK(group.has_members(2));
   CHECK(has_mark(group));
 }
 

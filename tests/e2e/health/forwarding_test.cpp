@@ -103,9 +103,10 @@ TEST_CASE("each cause of failed forwarding has a remedy that removes it") {
   restart_with({{"SSLCertFile", e2e::quoted(named.certificate_file())},
                 {"SSLPrivateKeyFile", e2e::quoted(named.key_file())},
                 {"AuthenticationMethod", R"("basic")"},
-                {"HTTPAuthUser", R"("admin")"}});
+                {"HTTPAuthUser", R"("admin")"},
+                {"HTTPAuthPassword", R"("secret")"}});
   reports("give all nodes the same AuthenticationMethod");
-  restart_with({{"AuthenticationMethod", R"("")"}});
+  restart_with({{"AuthenticationMethod", R"("")"}, {"HTTPAuthPassword", R"("")"}});
   CHECK(eventually([&] {
     static_cast<void>(group[0].get("raft-yield/node2"));
     return contains(group[0].get("raft-leader").body, group.raft_address(2)) &&

@@ -193,7 +193,9 @@ TEST_CASE("A secret comes from the environment or from a file") {
   const test::TemporaryDirectory directory;
   const auto password = [&](const std::string& value) {
     const auto outcome = load_configuration(
-        only_configuration_file(directory.write("c.json", R"({"HTTPAuthPassword": ")" + value + "\"}")),
+        only_configuration_file(directory.write("c.json", R"({"AuthenticationMethod": "basic", "HTTPAuthUser": "u", )"
+                                                          R"("HTTPAuthPassword": ")" +
+                                                              value + "\"}")),
         variables({{"WEB", "from-variable"}}));
     return outcome.configuration ? outcome.configuration->authentication.password.reveal() : "refused";
   };
@@ -214,14 +216,14 @@ TEST_CASE("check-config warns of settings that prevent failovers or leave the se
            {R"("PostFailoverProcesses": ["echo {successorhost}"])", "did you mean {successorHost}?"},
            {R"("RecoverMasterClusterFilters": ["*.prod"])", "is not a regular expression"},
            {R"("RecoverMasterClusterFilters": ["alias=shop "])", "trailing space"},
-           {R"("HTTPAuthUser": "dba")", "is ignored without AuthenticationMethod"},
+           {R"("AuthenticationMethod": "none", "HTTPAuthUser": "dba")", "is ignored with AuthenticationMethod none"},
            {R"("AuthenticationMethod": "proxy", "PowerAuthGroups": ["dba"])", "restricts nobody"},
-           {R"("ListenAddress": "127.0.0.1:3000")", "DNS rebinding"},
-           {R"("ListenAddress": "[::1]:3000", "AuthenticationMethod": "proxy")", "DNS rebinding"},
-           {R"("ListenAddress": ":3000")", "DNS rebinding"}}) {
+           {R"("ListenAddress": "127.0.0.1:3000", "AuthenticationMethod": "none")", "DNS rebinding"},
+           {R"("ListenAddress": ":3000", "AuthenticationMethod": "none")", "DNS rebinding"},
+           {R"("ListenAddress": ":3000")", "other hosts and proxies get only health checks"}}) {
     CHECK_THAT(report(keys), Catch::Matchers::Contains(warning));
   }
-  CHECK(report(R"("HTTPAllowedHosts": ["orc"], "RecoverMasterClusterFilters": ["*", "alias=a(", "alias~=^a"])") ==
+  CHECK(report(R"("ListenAddress": "[::1]:3000", "RecoverMasterClusterFilters": ["*", "alias=a(", "alias~=^a"])") ==
         "the configuration can be used\n");
 }
 

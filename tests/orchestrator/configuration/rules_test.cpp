@@ -68,7 +68,7 @@ TEST_CASE("Contradictions and missing partners are errors that name file and lin
            Case{R"({"AuthenticationMethod": "multi"})", "error: HTTPAuthUser: is needed by"},
            Case{R"({"AuthenticationMethod": "oauth"})", "error: AuthenticationMethod: oauth does not exist"},
            Case{R"({"AuthenticationMethod": "proxy", "AuthUserHeader": ""})", "error: AuthUserHeader: is needed"},
-           Case{R"({"AuthenticationMethod": "basic", "HTTPAuthUser": "u"})", "warning: HTTPAuthPassword: is empty"},
+           Case{R"({"AuthenticationMethod": "basic", "HTTPAuthUser": "u"})", "error: HTTPAuthPassword: is needed"},
            Case{R"({"BackendDB": "mysql"})", "error: MySQLOrchestratorHost: is needed by BackendDB mysql"},
            Case{R"({"SQLite3DataFile": ""})", "error: SQLite3DataFile: is empty"},
            Case{R"({"MySQLOrchestratorHost": "h"})", "error: MySQLOrchestratorUser: is needed by BackendDB mysql"},

@@ -68,7 +68,9 @@ TEST_CASE("An identity survives its encoding, may be extended, and is refused wh
   const auto bytes = encode(identity);
   CHECK(decode_identity(bytes) == identity);
   CHECK(decode_identity(bytes + "more") == identity);
-  for (std::size_t size = 0; size < bytes.size(); ++size) CHECK_FALSE(decode_identity(bytes.substr(0, size)));
+  const auto size_in_0_7 = bytes.size() - 1;  // without the length of the empty key
+  CHECK(decode_identity(bytes.substr(0, size_in_0_7)) == identity);
+  for (std::size_t size = 0; size < size_in_0_7; ++size) CHECK_FALSE(decode_identity(bytes.substr(0, size)));
 }
 
 TEST_CASE("Only a sole voter gives way to another group, and of two sole voters only one") {

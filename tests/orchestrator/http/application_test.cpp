@@ -168,6 +168,7 @@ TEST_CASE("a request is admitted by its Host and its credentials before its body
   policy.method = AuthenticationMethod::multi;
   policy.user = "user";
   policy.allowed_hosts = {"orc.example.com"};
+  policy.host_check = AuthenticationPolicy::HostCheck::all;
   Application application(sample_router(), policy, {});
   Request request;
   request.path = "/write";

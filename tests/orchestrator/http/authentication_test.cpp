@@ -104,15 +104,15 @@ TEST_CASE("a cookie claims an access token, and one that is none claims nothing"
     CHECK((identity->claim ? identity->claim->public_token + " " + identity->claim->secret : "none") == row.claim);
   }
   policy.mutations = Mutations::refused;
-  CHECK_FALSE(Authenticator(policy).identify(request_with("Cookie", "access-token=public:secret"))->claim);
+  CHECK_FALSE(Authenticator(policy).identify(request_with("Cookie", "access-token=public:secret"))->may_change);
   policy = policy_of(AuthenticationMethod::none);
   CHECK_FALSE(Authenticator(policy).identify(request_with("Cookie", "access-token=public:secret"))->claim);
 }
 
-TEST_CASE("basic authentication without a configured user runs open, as it always did") {
+TEST_CASE("basic authentication without a configured user admits nobody") {
   auto policy = policy_of(AuthenticationMethod::basic);
   policy.user.clear();
-  CHECK(verdict(policy, Request{}) == ":changes");
+  CHECK(verdict(policy, Request{}) == "401");
 }
 
 TEST_CASE("ReadOnly takes the right to change from everybody") {

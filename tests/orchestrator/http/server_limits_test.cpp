@@ -123,6 +123,7 @@ TEST_CASE("a client that stops reading is dropped, while others are served") {
     response.body.assign(50'000'000, 'x');
     co_return response;
   };
+  limits.pending_answer_bytes = 100'000'000;
   RunningServer server(with(limits), big);
   RawClient stuck(server.port());
   stuck.send(get_a);

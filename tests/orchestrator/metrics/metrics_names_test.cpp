@@ -36,6 +36,7 @@ Names served() {
   node.failure_tolerance = 1;
   node.group_findings = {{"no-leader", 0}};
   node.stores = {{.store = "consul", .is_in_sync = true}};
+  node.credentials = {{.kind = "token", .name = "deploy", .expires_at = {}}};
   node.recoveries.health = {{.cluster = "shop",
                              .level = 3,
                              .problems = {{{"writes", "critical"}, 1}},
