@@ -7,6 +7,7 @@
 
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
+#include "state/audit_actor.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {
@@ -40,7 +41,7 @@ std::string complete_audits_json(const std::vector<state::Audit>& audits, const 
   std::map<std::string_view, std::string_view> aliases;
   for (const auto& cluster : fleet.clusters()) aliases.emplace(cluster.id, cluster.alias);
   return list_json(audits, [&](JsonWriter& out, const auto& each) {
-    begin_audit(out, each).key("Actor").text(each.actor).key("ClusterName").text(each.cluster_name);
+    begin_audit(out, each).key("Actor").text(state::actor_of(each)).key("ClusterName").text(each.cluster_name);
     out.key("ClusterAlias").text(aliases[each.cluster_id]).end_object();
   });
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "state/applier.hpp"
+#include "state/audit_actor.hpp"
 #include "state/cluster_commands.hpp"
 #include "state/downgrade.hpp"
 #include "state/numbers.hpp"
@@ -245,7 +246,13 @@ Result<std::vector<Audit>> State::audit(const AuditQuery& query) {
   if (query.since) conditions.add("`at` >= ?", *query.since);
   if (query.until) conditions.add("`at` < ?", *query.until);
   conditions.any_contains({"type", "hostname", "cluster_name", "message", "actor"}, query.text);
-  conditions.equal("actor", query.actor);
+  if (query.actor == automatic_actor) {
+    conditions.add(fmt::format("(`actor` = ? OR (`actor` = '' AND (`type` LIKE '{}%')))",
+                               fmt::join(automatic_audit_types, "%' OR `type` LIKE '")),
+                   *query.actor);
+  } else {
+    conditions.equal("actor", query.actor);
+  }
   if (query.cluster) {
     conditions.add("((`cluster_name` = ? AND `cluster_name` <> '') OR (`cluster_id` = ? AND `cluster_id` <> ''))",
                    query.cluster->name, query.cluster->id);

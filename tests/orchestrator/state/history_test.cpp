@@ -94,6 +94,9 @@ TEST_CASE("Audit lines are found by text, by actor, and by a cluster that has ha
   CHECK(types({.actor = "ann"}) == "a");
   CHECK(types({.cluster = ClusterRecord{.id = "shop", .name = "db2:3306"}}) == "ba");
   CHECK(types({.cluster = ClusterRecord{.name = "db1:3306"}}) == "a");
+  must_apply(*state,
+             {RecordAudit{{.type = "automatic-repair"}}, RecordAudit{{.type = "protection-lost", .actor = "ann"}}});
+  CHECK(types({.actor = "orchestrator"}) == "automatic-repair");
 }
 
 }  // namespace orchestrator::state

@@ -1,10 +1,7 @@
 // Turns values into short texts.
-import type { AuditLine, ClusterInfo, Key } from './api_types.ts';
+import type { ClusterInfo, Key } from './api_types.ts';
 
 export const nameOf = (key: Key | null): string => (key?.Hostname ? `${key.Hostname}:${key.Port}` : '');
-
-// The server records no actor for its own work. Empty for a request without a login.
-export const actorOf = (line: Pick<AuditLine, 'Actor' | 'AuditType'>): string => line.Actor || (/^(automatic|protection|recover-dead)-/.test(line.AuditType) ? 'orchestrator' : '');
 
 // The completed share of a copy, from a line such as "copied 120 of about 480 MiB". The total is an estimate.
 export function progressOf(message = ''): number | undefined {

@@ -9,7 +9,7 @@ import { Empty, entriesPerPage, Heading, Loaded, Pager, Time } from '../parts/pa
 import { Table } from '../parts/table.tsx';
 import { useResource } from '../resource.ts';
 import { ask, messageOf } from '../server.ts';
-import { actorOf, count, dayAndClock, nameOf, zone } from '../text.ts';
+import { count, dayAndClock, nameOf, zone } from '../text.ts';
 
 type Filter = Listing['filter'];
 
@@ -18,7 +18,7 @@ const formats = {
   csv: (lines: AuditLine[]) =>
     csv([
       ['time (UTC)', 'type', 'instance', 'message', 'actor', 'cluster'],
-      ...lines.map((line) => [line.AuditTimestamp, line.AuditType, nameOf(line.AuditInstanceKey), line.Message, line.Actor, line.ClusterName]),
+      ...lines.map((line) => [line.AuditTimestamp, line.AuditType, nameOf(line.AuditInstanceKey), line.Message, line.Actor, line.ClusterAlias || line.ClusterName]),
     ]),
   json: (lines: AuditLine[]) => JSON.stringify(lines, null, 2),
 };
@@ -26,8 +26,10 @@ const formats = {
 const addressOf = (filter: Filter, page: number): string => `audit/${page}?${new URLSearchParams(Object.entries(filter).filter(([, value]) => value)).toString()}`;
 
 // Addresses have seconds since 1970, so that a link means the same in every time zone; fields have the local time.
-const toSeconds = (local = ''): string => local && String(Date.parse(local) / 1000);
-const toLocal = (seconds = ''): string => (/^\d{1,10}$/.test(seconds) ? dayAndClock(new Date(Number(seconds) * 1000).toISOString()).slice(0, 16) : '');
+// "Until" includes its minute, so the address has the start of the next one.
+const minute = 60;
+const toSeconds = (local = '', later = 0): string => local && String(Date.parse(local) / 1000 + later);
+const toLocal = (seconds = '', later = 0): string => (/^\d{1,10}$/.test(seconds) ? dayAndClock(new Date((Number(seconds) - later) * 1000).toISOString()).slice(0, 16) : '');
 
 function Filters({ filter }: { filter: Filter }) {
   return (
@@ -37,7 +39,7 @@ function Filters({ filter }: { filter: Filter }) {
       onSubmit={(event) => {
         event.preventDefault();
         const fields = fieldsOf(event.currentTarget);
-        go(addressOf({ ...fields, since: toSeconds(fields['since']), until: toSeconds(fields['until']) }, 0));
+        go(addressOf({ ...fields, since: toSeconds(fields['since']), until: toSeconds(fields['until'], minute) }, 0));
       }}
     >
       <label>
@@ -62,7 +64,7 @@ function Filters({ filter }: { filter: Filter }) {
       </label>
       <label>
         Until ({zone(new Date())})
-        <input name="until" type="datetime-local" defaultValue={toLocal(filter['until'])} />
+        <input name="until" type="datetime-local" defaultValue={toLocal(filter['until'], minute)} />
       </label>
       <button type="submit">Filter</button>
     </form>
@@ -108,7 +110,7 @@ export function AuditPage({ listing: { page, filter } }: { listing: Listing }) {
                 keyOf={(line) => line.AuditId}
                 columns={{
                   Time: (line) => <Time at={line.AuditTimestamp} />,
-                  Who: (line) => actorOf(line) || <span class="quiet">unknown</span>,
+                  Who: (line) => line.Actor || <span class="quiet">unknown</span>,
                   What: (line) => line.AuditType,
                   Cluster: (line) => line.ClusterAlias || line.ClusterName,
                   Instance: (line) => nameOf(line.AuditInstanceKey) && <span class="host">{nameOf(line.AuditInstanceKey)}</span>,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { actorOf, duration, progressOf, words } from '../../src/text.ts';
+import { duration, progressOf, words } from '../../src/text.ts';
 
 test.each([
   [35, '35 ms'],
@@ -21,16 +21,6 @@ test.each([
   ['save-evidence', 'Save evidence'],
 ])('%s reads %s', (code, text) => {
   expect(words(code)).toBe(text);
-});
-
-test.each([
-  ['automatic-repair', '', 'orchestrator'],
-  ['protection-lost', '', 'orchestrator'],
-  ['recover-dead-master', '', 'orchestrator'],
-  ['recover', '', ''],
-  ['rebuild', 'ann', 'ann'],
-])('an audit line %s with the actor "%s" is by "%s"', (type, actor, shown) => {
-  expect(actorOf({ AuditType: type, Actor: actor })).toBe(shown);
 });
 
 test.each([
