@@ -140,7 +140,7 @@ test('the audit is filtered and exported', async () => {
   await page.getByRole('cell', { name: 'begin-maintenance' }).waitFor({ state: 'detached' });
   expect(await page.getByLabel('From').inputValue()).toBe('2020-01-02T03:04');
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Export CSV' }).click()]);
-  expect(readFileSync(await download.path(), 'utf8')).toMatch(/^"time.*\r\n.*"begin-downtime".*tester.*"ann".*\r\n$/);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(/^\uFEFF"time.*\r\n.*"begin-downtime".*tester.*"ann".*\r\n$/);
   await page.close();
 }, 60_000);
 
