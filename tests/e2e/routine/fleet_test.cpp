@@ -219,6 +219,7 @@ TEST_CASE("A group of an earlier release fails over at each step of its upgrade"
   for (const auto& [upgraded, leader] : {std::pair(0U, 0U), std::pair(1U, 2U), std::pair(2U, 1U)}) {
     REQUIRE(group[upgraded].stop() == 0);
     group[upgraded].use_program(e2e::program("orchestrator"));
+    group[upgraded].configure({{"AuthenticationMethod", R"("none")"}});
     group[upgraded].start();
     REQUIRE(group.has_members(3));
     REQUIRE(group.let_lead(leader));
@@ -231,11 +232,19 @@ TEST_CASE("A group of an earlier release fails over at each step of its upgrade"
     cluster.servers.rebuild(dead, master);
     cluster.servers.keep_roles(master);
     REQUIRE(group[leader].discover(cluster.servers[dead], 3));
-    if (leader <= upgraded) {
-      CHECK_THAT(group.client({"set-source", "shop", "127.0.0.1:1"}).errors,
-                 Contains(upgraded == 2 ? "cannot be checked from this node" : "upgrade it first"));
+    for (std::size_t node = 0; node < group.size(); ++node) {
+      CHECK(group[node].get("enable-global-recoveries").status == 200);
     }
   }
+  // The changelog's last step closes the API.
+  for (std::size_t node = 0; node < group.size(); ++node) {
+    REQUIRE(group[node].stop() == 0);
+    group[node].configure({{"AuthenticationMethod", R"("")"}});
+    group[node].start();
+    REQUIRE(group.has_members(3));
+    REQUIRE(group_shows(group, {"failover-readiness", "shop"}, 0, "while semi-sync holds"));
+  }
+  REQUIRE(client.makes_progress(10, patience));
   client.stop();
   CHECK(cluster.has_rows_of(client, master));
 }
