@@ -150,7 +150,11 @@ TEST_CASE("no route acts for a stranger, a local user or a foreign web page") {
         if (route.acts) CHECK(is_refused);
       }
     }
-    CHECK(state_of(node) == before);
+    for (const auto& [table, rows] : state_of(node)) {
+      const auto name = table;
+      CAPTURE(file, name);
+      CHECK(rows == before.at(name));
+    }
     CHECK(servers[0].query("SELECT @@read_only").scalar() == "0");
     for (const std::size_t replica : {1U, 2U}) {
       CHECK(support::wait_until([&] { return sandbox::caught_up(servers[replica], servers[0]); }, e2e::patience));

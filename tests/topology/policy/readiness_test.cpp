@@ -403,7 +403,7 @@ TEST_CASE("A persisted read_only is named, since the option file cannot override
 TEST_CASE("Errant transactions are named for each replica that has some") {
   World world;
   world.fleet["db2"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000002:1";
-  CHECK(summary(world.readiness()) == "ready db3; weakens errant db2");
+  CHECK(summary(world.readiness()) == "ready db3; weakens only-copy db2; weakens errant db2");
   world.fleet["db3"].executed_gtid_set += ",eeeeeeee-0000-0000-0000-000000000003:1";
   CHECK(summary(world.readiness()) ==
         "not ready; prevents no-candidate db1; prevents excluded db2; prevents excluded db3; weakens errant db2; "
