@@ -97,6 +97,8 @@ e2e::KeptState state_of(const e2e::RunningServer& node) {
        {"instance", "cluster", "cluster_record", "audit", "number", "group_node", "topology_event"}) {
     state.erase(table);
   }
+  const std::regex own_key("^key=(cluster-settings|protection|problem)/");
+  std::erase_if(state.at("key_value"), [&](const std::string& row) { return std::regex_search(row, own_key); });
   return state;
 }
 
