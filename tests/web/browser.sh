@@ -8,8 +8,7 @@ skip() {
   exit 77
 }
 
-node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+major > 20 || (+major === 20 && +minor >= 19) ? 0 : 1)' 2>/dev/null ||
-  skip 'Node 20.19 or later is not installed'
+node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null || skip 'Node.js 26 is not installed'
 command -v npm >/dev/null || skip 'npm is not installed'
 command -v chromium >/dev/null || skip 'Chromium is not installed'
 command -v consul >/dev/null || [[ -x ${XDG_CACHE_HOME:-$HOME/.cache}/orchestrator/servers/consul/usr/bin/consul ]] ||

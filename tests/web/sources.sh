@@ -17,8 +17,7 @@ skip() {
   exit 77
 }
 
-node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+major > 20 || (+major === 20 && +minor >= 19) ? 0 : 1)' 2>/dev/null ||
-  skip 'Node 20.19 or later is not installed'
+node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null || skip 'Node.js 26 is not installed'
 command -v npm >/dev/null || skip 'npm is not installed'
 mkdir -p "$copy"
 find "$copy" -mindepth 1 -maxdepth 1 ! -name node_modules -exec rm -rf {} +
