@@ -12,16 +12,11 @@ endif()
 if(PROJECT_IS_TOP_LEVEL AND NOT ORCHESTRATOR_UNITY_BUILD)
   target_compile_options(orchestrator_warnings INTERFACE -Wshadow)  # a name in one file may hide one of another
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # When it optimises, g++ 12 takes the frame allocation of Asio's coroutines for a mismatch of new and delete.
-  target_compile_options(orchestrator_warnings INTERFACE -Wno-mismatched-new-delete)
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # The optimizer reports these in Boost's headers: for the frames of Asio's coroutines, and for the virtual calls that
+  # it inlines on a guess of the type.
+  target_compile_options(orchestrator_warnings INTERFACE -Wno-mismatched-new-delete -Wno-array-bounds)
 endif()
-# g++ 12 takes the inside of std::optional and std::variant, and much of coroutines, for uninitialised.
-target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-# g++ 12 sees overlapping copies in "text" + std::to_string(n) where there are none (GCC bug 105329).
-target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
-# clang 19 reports that std::stable_sort of libstdc++ 12 calls the deprecated get_temporary_buffer.
-target_compile_options(orchestrator_warnings INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 if(ORCHESTRATOR_WARNINGS_AS_ERRORS)
   target_compile_options(orchestrator_warnings INTERFACE -Werror)
 endif()
@@ -35,7 +30,7 @@ endif()
 # What every target of ours is compiled with.
 function(orchestrator_configure_target target)
   target_compile_features(${target} PUBLIC cxx_std_20)
-  set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF POSITION_INDEPENDENT_CODE ON)
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:orchestrator_warnings>)
   orchestrator_compile_together(${target})
   orchestrator_use_precompiled(${target})

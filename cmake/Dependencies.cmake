@@ -54,6 +54,7 @@ if(node IN_LIST ORCHESTRATOR_LIBRARIES)
   find_package(fmt REQUIRED)
   find_package(prometheus-cpp REQUIRED CONFIG)
   find_package(SQLiteCpp REQUIRED)
+  set_property(TARGET SQLite::SQLite3 PROPERTY DEPRECATION)  # SQLiteCpp's package uses this name
   # RE2 has no CMake package in every release.
   find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
   find_library(RE2_LIBRARY re2 REQUIRED)

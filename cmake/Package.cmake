@@ -1,5 +1,4 @@
-# Installs the package configuration, find_package(orchestrator COMPONENTS topology kvstore), and the script for users of
-# g++ 12.
+# Installs the package configuration, find_package(orchestrator COMPONENTS topology kvstore).
 include(CMakePackageConfigHelpers)
 set(package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/orchestrator")
 install(EXPORT orchestrator-targets NAMESPACE orchestrator:: DESTINATION "${package_dir}")
@@ -34,7 +33,6 @@ install(FILES cmake/MysqlClient.cmake cmake/Zstd.cmake
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config.cmake"
   "${CMAKE_CURRENT_BINARY_DIR}/orchestrator-config-version.cmake"
   DESTINATION "${package_dir}")
-install(PROGRAMS cmake/check_co_await.pl DESTINATION "${CMAKE_INSTALL_DATADIR}/orchestrator")
 
 if(PROJECT_IS_TOP_LEVEL)
   set_property(GLOBAL APPEND PROPERTY orchestrator_libraries_targets orchestrator_boost orchestrator_net)

@@ -98,7 +98,7 @@ includedir=\${libdir}/${INCLUDEDIR}
 other_compiler_source=\${libdir}/${DATADIR}/orchestrator/executor_properties.cpp
 
 Name: ${name}
-Description: The static C++20 library ${library}::${component}
+Description: The static C++ library ${library}::${component}
 Version: ${PROJECT_VERSION}
 Cflags: -I\${includedir} ${compile_flags}
 Libs: -L\${libdir} ${link_flags}

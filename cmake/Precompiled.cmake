@@ -7,7 +7,6 @@ function(orchestrator_add_precompiled name)
   set(source "${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp")
   file(CONFIGURE OUTPUT "${source}" CONTENT "")
   add_library(${target} STATIC "${source}")
-  set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
   target_precompile_headers(${target} PRIVATE "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/precompiled/${name}.hpp")
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/include")
   target_compile_options(${target} PRIVATE -w -fpch-codegen -ffunction-sections -fdata-sections

@@ -1,6 +1,6 @@
 # Part of cmake --install: stops before anything is written when a component is unknown or not built. Who installs
 # without naming one gets the simulators too if they are there.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(wanted ${CMAKE_INSTALL_COMPONENT})
 if(NOT wanted)
   set(wanted ${known})

@@ -34,7 +34,7 @@ show_ninja_progress() {
 
 # configure PRESET: runs CMake if the options have changed. After other changes, ninja runs it.
 configure() {
-  local preset=$1 directory wanted compiler=clang++-19
+  local preset=$1 directory wanted compiler=clang++-22
   local -a options=() fresh=()
   directory=$(build_directory "$preset")
   case $preset in tsan | fuzz) install_packages "${CLANG_PACKAGES[@]}" ;; esac
@@ -48,6 +48,7 @@ configure() {
   # CMake also looks for optional packages, and reads this variable.
   wanted="${options[*]} ${RAFT_CONFORMANCE_DIR:-} $({ cat "$ROOT/CMakePresets.json" /var/lib/dpkg/status 2>/dev/null || true; } | cksum)"
   [[ -e $directory/build.ninja && $(cat "$directory/dev-options" 2>/dev/null) == "$wanted" ]] && return 0
+  check_toolchain
   run_logged "$directory/dev-configure.log" cmake -S "$ROOT" --preset "$preset" "${fresh[@]}" "${options[@]}" ||
     die "the configuration failed; if something is missing: ./dev setup"
   printf '%s\n' "$wanted" >"$directory/dev-options"

@@ -9,13 +9,13 @@ list_sources() {
 lint_format() {
   local -a sources
   mapfile -t sources < <(list_sources '\.(cpp|hpp)$')
-  say "format of ${#sources[@]} files (clang-format-19)"
-  (cd "$ROOT" && clang-format-19 --dry-run --Werror "${sources[@]}") ||
-    { complain "to correct the format: clang-format-19 -i FILE"; return 1; }
+  say "format of ${#sources[@]} files (clang-format-22)"
+  (cd "$ROOT" && clang-format-22 --dry-run --Werror "${sources[@]}") ||
+    { complain "to correct the format: clang-format-22 -i FILE"; return 1; }
 }
 
 lint_rules() {
-  say "house rules (coroutines, length, names, sleeps, layers)"
+  say "house rules (length, names, sleeps, layers)"
   perl "$ROOT/tests/lint/house_rules.pl" --self-test "$ROOT/tests/lint/samples" &&
     perl "$ROOT/tests/lint/house_rules.pl" "$ROOT" &&
     perl "$ROOT/tests/lint/layers.pl" "$ROOT"
@@ -54,7 +54,7 @@ lint_tidy() {
     checks=$(cd "$ROOT" && scripts/affected_sources.sh "$1") ||
       { complain "$1 is no commit here; a shallow clone needs: git fetch --unshallow"; return 1; }
   fi
-  say "clang-tidy-19 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks") more"
+  say "clang-tidy-22 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks") more"
   mkdir -p "$CACHE_DIR/tidy"
   (cd "$ROOT" && group_checks <<<"$checks" | xargs -r -L 1 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy")
 }

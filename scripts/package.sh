@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Makes Debian packages of what is built; sourced by ./dev, and run by the tests.
 
-PACKAGE_PACKAGES=(debhelper lintian)
+PACKAGE_PACKAGES=(debhelper lintian patchelf)
 
 # package_version: that of the project, and for a commit that is no release when it was made, so that each build is newer
 # than those before it and older than the release. The Go program's packages have the epoch 1.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Packs the programs with their libraries and loader, for other distributions; sourced by ./dev and by the test.
 
-PORTABLE_PACKAGES=(patchelf rpm)
+PORTABLE_PACKAGES=(rpm)
 PORTABLE_PREFIX=/opt/orchestrator
 
 # replace_path FILE OLD NEW: changes a path that is compiled into a library. An environment variable would do the same,
@@ -29,9 +29,12 @@ bundle_libraries() {
   install -D -t "$tree/lib" "$loader" "${libraries[@]}"
   install -D -t "$tree/lib/plugin" "$system"/libmariadb3/plugin/*.so
   # SQLiteCpp is linked statically.
-  for package in libsqlitecpp-dev $(dpkg-query --search "${libraries[@]/#/*}" | cut -d : -f 1 | sort -u); do
+  for package in libsqlitecpp-dev $(dpkg-query --search "${libraries[@]/#/*}" 2>/dev/null | cut -d : -f 1 | sort -u); do
     add_license "$tree" "$package"
   done
+  # The runtime libraries are those of the compiler, which may belong to no package.
+  install -m 644 /usr/share/doc/libstdc++6/copyright "$tree/share/licenses/gcc"
+  printf 'libstdc++, libgcc_s: GCC %s, https://gcc.gnu.org/\n' "$(g++ -dumpfullversion)" >>"$tree/share/licenses/SOURCES"
   cp -rL /usr/share/common-licenses "$tree/share/licenses/"
 
   # Unlike DT_RUNPATH, DT_RPATH also applies to what the libraries and plugins need. Source: ld.so(8).

@@ -17,7 +17,7 @@ command_of() {
 stamp_of() {
   local command contents
   command=$(command_of "$1")
-  contents=$(bash -c "$command -MM -MT ''" | sed 's/^://; s/\\$//' | xargs cat .clang-tidy && clang-tidy-19 --version)
+  contents=$(bash -c "$command -MM -MT ''" | sed 's/^://; s/\\$//' | xargs cat .clang-tidy && clang-tidy-22 --version)
   printf '%s\n' "$contents$command" | sed "s|$PWD||g" | sha256sum | cut -d ' ' -f 1
 }
 
@@ -47,7 +47,7 @@ tidy_together() {
     unit=$work/all.cpp
     printf '#include "%s"\n' "${@/#/$PWD/}" >"$unit"
   fi
-  if check "$unit" clang-tidy-19 --quiet --config-file=.clang-tidy; then
+  if check "$unit" clang-tidy-22 --quiet --config-file=.clang-tidy; then
     for file; do touch "${stamps[$file]}.tidy"; done
     (($# > 1)) || touch "${stamps[$1]}.syntax"
   elif (($# > 1)) && grep -q clang-diagnostic-error "$work/findings"; then
@@ -62,6 +62,6 @@ tidy_together() {
 ((${#pending[@]} == 0)) || tidy_together "${pending[@]}"
 for file; do
   [[ -e ${stamps[$file]}.syntax ]] && continue
-  if check "$PWD/$file" clang-check-19; then touch "${stamps[$file]}.syntax"; else cat "$work/findings" && status=1; fi
+  if check "$PWD/$file" clang-check-22; then touch "${stamps[$file]}.syntax"; else cat "$work/findings" && status=1; fi
 done
 exit $status

@@ -13,7 +13,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
-      image: debian:12
+      # Debian 12 with GCC 16, CMake 4.4 and Node.js 26 as g++, cmake and node.
+      image: ${{ vars.BUILD_IMAGE }}
       # The tests create network namespaces and mounts, and keep their servers' data in /dev/shm.
       options: --init --privileged --tmpfs /dev/shm:exec,size=8g
     steps:

@@ -8,7 +8,7 @@ namespace kvstore {
 namespace {
 
 std::string host_and_port(const ClusterMaster& master) {
-  const bool needs_brackets = master.hostname.find(':') != std::string::npos && !master.hostname.starts_with('[');
+  const bool needs_brackets = master.hostname.contains(':') && !master.hostname.starts_with('[');
   const std::string host = needs_brackets ? "[" + master.hostname + "]" : master.hostname;
   return host + ":" + std::to_string(master.port);
 }

@@ -275,7 +275,7 @@ asio::awaitable<void> Reconciler::Impl::reconcile(Self self) {
           wanted, [&](const auto& master) { return check_master(self->prefix_, master).has_value(); });
       self->checked_key_ = valid == wanted.end() ? "" : self->prefix_ + valid->alias;
       std::erase_if(self->unsynced_, [&](const auto& each) {
-        return std::ranges::find(wanted, each.first, &ClusterMaster::alias) == wanted.end();
+        return !std::ranges::contains(wanted, each.first, &ClusterMaster::alias);
       });
       auto written = co_await write(self, std::move(wanted));
       self->log_outcome(written.report);

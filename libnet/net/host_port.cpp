@@ -59,7 +59,7 @@ Split split(std::string_view text) {
 }  // namespace
 
 std::string HostPort::text() const {
-  const bool needs_brackets = host.find(':') != std::string::npos;
+  const bool needs_brackets = host.contains(':');
   return (needs_brackets ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
@@ -68,7 +68,7 @@ boost::system::result<HostPort, AddressError> parse_host_port(std::string_view t
   const auto parts = split(text);
   if (!parts) return parts.error();
   const auto [host, port] = *parts;
-  const bool is_literal = host.find(':') != std::string_view::npos;
+  const bool is_literal = host.contains(':');
   if (host.empty() && !for_listening) return AddressError{"it has no host"};
   if (!is_literal && !is_name(host)) return AddressError{quoted(host) + " is not the name of a host"};
   HostPort parsed{std::string(host), 0};

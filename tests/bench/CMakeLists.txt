@@ -51,7 +51,7 @@ if(TARGET e2e_harness)
     DEPENDS failover_harness orchestrator_group orchestrator_state fmt::fmt)
   orchestrator_add_bench(provisioning_bench
     SOURCES provisioning/byte_copy.cpp provisioning/large_state.cpp provisioning/provisioning_bench.cpp
-    DEPENDS e2e_harness orchestrator_group orchestrator_state SQLiteCpp SQLite::SQLite3 fmt::fmt)
+    DEPENDS e2e_harness orchestrator_group orchestrator_state SQLiteCpp SQLite3::SQLite3 fmt::fmt)
 endif()
 
 if(TARGET orchestrator_leader AND TARGET kvstore::zookeeper)

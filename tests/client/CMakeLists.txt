@@ -19,7 +19,7 @@ target_compile_definitions(client_program_test PRIVATE CLIENT_PROGRAM="$<TARGET_
 # orchestrator -c without a server, and the Go program's state, on real servers.
 orchestrator_add_test(client_go_state_test LABELS e2e TIMEOUT 120 OWN_PROGRAM
   SOURCES go_state_test.cpp
-  DEPENDS e2e_harness SQLiteCpp SQLite::SQLite3)
+  DEPENDS e2e_harness SQLiteCpp SQLite3::SQLite3)
 
 orchestrator_add_test(client_command_line_test LABELS e2e TIMEOUT 180 OWN_PROGRAM
   SOURCES command_line_test.cpp

@@ -28,7 +28,7 @@ if(NOT ORCHESTRATOR_SANITIZE)
   endforeach()
   foreach(project IN ITEMS project consensus)
     orchestrator_add_long_test(consumer_${project}_with_clang bash "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" ${project}
-      find_package "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" clang++-19)
+      find_package "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" clang++-22)
   endforeach()
 endif()
 

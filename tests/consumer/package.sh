@@ -88,5 +88,4 @@ done
 configure unknown "REQUIRED COMPONENTS kvstore key-value" && fail "an unknown component is found"
 expect_text unknown "it has no component 'key-value'; there are consensus, topology, kvstore, client, node"
 
-"$work/libraries/share/orchestrator/check_co_await.pl" "$source_dir/tests/consumer" || fail "the co_await script"
 exit "$((failures > 0))"

@@ -6,8 +6,8 @@ way=$1 source_dir=$2 build_dir=$3 compiler=$4
 need() { command -v "$1" >/dev/null || { echo "SKIPPED: $1 is not installed" && exit 77; }; }
 
 if [[ $way == clang ]]; then
-  need clang++-19
-  exec bash "$source_dir/tests/consumer/run.sh" toolchain find_package "$source_dir" "$build_dir" clang++-19
+  need clang++-22
+  exec bash "$source_dir/tests/consumer/run.sh" toolchain find_package "$source_dir" "$build_dir" clang++-22
 fi
 
 need pkg-config

@@ -2,15 +2,8 @@
 # Checks the rules of this project that no compiler knows; needs only Debian's perl-base.
 #   house_rules.pl DIRECTORY        prints FILE:LINE: [rule] text for each violation; exit status 1 when there is one
 #   house_rules.pl --self-test DIR  checks that every line marked "// expect: rule" in DIR is caught, and nothing else
-#
-# What g++ 12 compiles wrongly is found by cmake/check_co_await.pl, which is installed for users of the libraries, too.
 use strict;
 use warnings;
-use Cwd ();
-use File::Basename ();
-
-my $co_await_rules = Cwd::abs_path(File::Basename::dirname(__FILE__) . '/../../cmake/check_co_await.pl');
-require $co_await_rules;
 
 my $max_lines = 600;
 my @violations;
@@ -21,39 +14,49 @@ sub report {
   push @violations, {file => $file, line => $line, rule => $rule, text => $text};
 }
 
-my $owning_temporaries = qr/
-  \b(?:std::)?(?:string|vector|map|set|function|optional|shared_ptr|unique_ptr)\s*(?:<[^()]*>)?\s*\(
-  | \b(?:std::)?(?:to_string|make_unique|make_shared|format)\s*(?:<[^()]*>)?\s*\(
-  | "_*"\s*\+ | \+\s*"_*"
-  | "_*"\s*s\b/x;
+sub line_at { my ($code, $position) = @_; return 1 + (substr($code, 0, $position) =~ tr/\n//); }
 
-# House style beyond what g++ 12 gets wrong: the operand of co_await is names and literals, easy to read and step over.
-sub check_awaits {
-  my ($code) = @_;
-  report(@$_) for CoAwait::faults($code);
-  while ($code =~ /\bco_await\b/g) {
-    my $start = pos $code;
-    report(CoAwait::line_at($code, $start), 'co_await-temporary',
-      'a temporary with a destructor inside the operand of co_await; name it first')
-      if CoAwait::operand($code, $start) =~ $owning_temporaries;
+# Replaces comments by blanks and the contents of literals by "_", keeping every position.
+sub blank {
+  my ($text) = @_;
+  my $blanks = sub { my ($s) = @_; $s =~ s/[^\n]/ /g; return $s; };
+  my $filled = sub { my ($s) = @_; $s =~ s/[^\n]/_/g; return $s; };
+  my $result = '';
+  pos($text) = 0;
+  while (pos($text) < length $text) {
+    if ($text =~ m{\G(//(?:\\\n|[^\n])*|/\*.*?\*/)}gcs) { $result .= $blanks->($1); }
+    elsif ($text =~ m{\GR"([^()\\\s]{0,16})\((.*?)\)\1"}gcs) {
+      $result .= '"_' . $filled->("$1($2)$1") . '"';
+    }
+    elsif ($text =~ m{\G"((?:\\.|[^"\\\n])*)"}gcs) { $result .= '"' . $filled->($1) . '"'; }
+    # A quote after a digit separates digits: 1'000.
+    elsif ($text =~ m{\G(?<![0-9A-Za-z_])'((?:\\.|[^'\\\n])+)'}gcs) { $result .= "'" . $filled->($1) . "'"; }
+    elsif ($text =~ m{\G([^/"'R]+|.)}gcs) { $result .= $1; }
   }
+  return $result;
 }
 
-# g++ 12 makes a default argument inside the caller's co_await, and destroys the members of an aggregate twice there.
-# These types have no destructor, or are no aggregates.
-my $safe_default = qr/^(?:\w+View|JoinOptions|FenceOptions|BeforeCommand|HookPort::Show|std::optional<.*>)$/;
+sub read_file {
+  my ($file) = @_;
+  open my $handle, '<', $file or die "$file: $!\n";
+  local $/;
+  return scalar <$handle>;
+}
 
-sub check_defaults {
-  my ($code) = @_;
-  while ($code =~ /\bawaitable<[^;{}()]*>\s+[\w:]+(\((?:[^()]++|(?1))*\))/g) {
-    my ($start, $parameters) = ($-[1], $1);
-    while ($parameters =~ /([\w:]+(?:<[^=]*>)?)&?\s+\w+ = [\w:]*\{/g) {
-      my ($offset, $type) = ($-[0], $1);
-      report(CoAwait::line_at($code, $start + $offset), 'co_await-default',
-        "g++ 12 may destroy this default $type twice; let the caller pass a named value")
-        if $type !~ $safe_default;
-    }
+# The files below a directory whose names match; none of build directories.
+sub find_sources {
+  my ($directory, $pattern) = @_;
+  opendir my $handle, $directory or die "$directory: $!\n";
+  my @entries = sort grep { !/^\./ } readdir $handle;
+  closedir $handle;
+  my @found;
+  for my $entry (@entries) {
+    my $path = "$directory/$entry";
+    if (-l $path) { next; }
+    elsif (-d $path) { push @found, find_sources($path, $pattern) unless $entry =~ /^build/; }
+    elsif ($entry =~ $pattern) { push @found, $path; }
   }
+  return @found;
 }
 
 sub check_text {
@@ -68,11 +71,11 @@ sub check_text {
     my $sleep = $file =~ m{(^|/)tests/} ? qr/sleep_for|sleep_until|usleep|nanosleep|sleep/ : qr/sleep_for|usleep|nanosleep|sleep/;
     # A coroutine's runtime.sleep_until(…) blocks nothing, and may be virtual time.
     while ($code =~ /(?<!\.)(?<!awaitable<void> )\b($sleep)\s*\(/g) {
-      report(CoAwait::line_at($code, $-[0]), 'sleep', "$1; wait for a condition with support::wait_until, or for an event");
+      report(line_at($code, $-[0]), 'sleep', "$1; wait for a condition with support::wait_until, or for an event");
     }
   }
   while ($code =~ /\b(?:class|struct|namespace)\s+(\w*(?:Utils?|Helpers?|Manager|Misc|Common|Base)|utils?|helpers?|misc)\b/g) {
-    report(CoAwait::line_at($code, $-[0]), 'empty-name', "$1 says nothing; name what it does");
+    report(line_at($code, $-[0]), 'empty-name', "$1 says nothing; name what it does");
   }
 }
 
@@ -82,7 +85,7 @@ sub check_owners {
   my $path = substr($file, length $ARGV[-1]);
   return if $path =~ m{^/?(?:tests|libnet)/};
   while ($code =~ /\basio::detached\b/g) {
-    report(CoAwait::line_at($code, $-[0]), 'detached', 'asio::detached; start the coroutine with net::Tasks');
+    report(line_at($code, $-[0]), 'detached', 'asio::detached; start the coroutine with net::Tasks');
   }
 }
 
@@ -93,7 +96,7 @@ sub check_commands {
   return if substr($file, length $ARGV[-1]) =~ m{^/?(?:tests|examples|libkvstore)/|/remedy\.hpp$};
   while ($text =~ /(?:[ "]--?[a-z][a-z-]*[ =]\/?|\borchestrator-client [a-z-]+ )(?:\{\d?\}|"\s*\+)/g) {
     my $before = substr($code, 0, $-[0] + 1);
-    report(CoAwait::line_at($code, length $before), 'shell-value', 'a value in a command; use topology::shell_command()')
+    report(line_at($code, length $before), 'shell-value', 'a value in a command; use topology::shell_command()')
       if $before =~ /"_*\z/ && $before !~ /\bshell_command\(\s*(?:"_*"\s*)*"_*\z/;
   }
 }
@@ -102,7 +105,7 @@ sub check_commands {
 sub check_descriptions {
   my ($code) = @_;
   while ($code =~ /\benum class (\w+)[\w :]* \{([^}]*)\};\s*BOOST_DESCRIBE_(?:NESTED_)?ENUM\(\1,([^)]*)\)/g) {
-    my ($line, $defined, $described) = (CoAwait::line_at($code, $-[3]), $2, $3);
+    my ($line, $defined, $described) = (line_at($code, $-[3]), $2, $3);
     report($line, 'described-enum', 'the description must list every enumerator, in order')
       if join(' ', $defined =~ /\w+/g) ne join(' ', $described =~ /\w+/g);
   }
@@ -117,12 +120,10 @@ sub check_name {
 
 sub check_file {
   ($file) = @_;
-  my $text = CoAwait::read_file($file);
-  my $code = CoAwait::blank($text);
+  my $text = read_file($file);
+  my $code = blank($text);
   check_name($file =~ m{([^/]+)$});
   check_text($text, $code);
-  check_awaits($code);
-  check_defaults($code);
   check_owners($code);
   check_commands($text, $code);
   check_descriptions($code);
@@ -132,7 +133,7 @@ sub check_file {
 sub self_test {
   my ($directory) = @_;
   my (%expected, %seen);
-  for my $sample (CoAwait::find_sources($directory, qr/\.(cpp|hpp)\.txt$/)) {
+  for my $sample (find_sources($directory, qr/\.(cpp|hpp)\.txt$/)) {
     my $line = 0;
     for my $text (split /\n/, check_file($sample)) {
       ++$line;
@@ -150,7 +151,7 @@ sub self_test {
 
 die "usage: $0 [--self-test] DIRECTORY\n" unless @ARGV && -d $ARGV[-1];
 exit(self_test($ARGV[1]) ? 0 : 1) if $ARGV[0] eq '--self-test';
-my @sources = CoAwait::find_sources($ARGV[0], qr/\.(cpp|hpp)$/);
+my @sources = find_sources($ARGV[0], qr/\.(cpp|hpp)$/);
 check_file($_) for @sources;
 for my $violation (@violations) {
   (my $shown = $violation->{file}) =~ s{^\Q$ARGV[0]\E/}{};

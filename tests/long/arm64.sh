@@ -14,8 +14,8 @@ source "$ROOT/scripts/packages.sh"
 # shellcheck source=scripts/build.sh
 source "$ROOT/scripts/build.sh"
 
-if ! have aarch64-linux-gnu-g++ || ! have qemu-aarch64 || ! have mmdebstrap; then
-  echo 'SKIPPED: it needs the Debian packages g++-aarch64-linux-gnu, qemu-user and mmdebstrap'
+if ! has_version 16 aarch64-linux-gnu-g++ -dumpversion || ! have qemu-aarch64 || ! have mmdebstrap; then
+  echo 'SKIPPED: it needs GCC 16 as aarch64-linux-gnu-g++, and the Debian packages qemu-user and mmdebstrap'
   exit 77
 fi
 

@@ -35,12 +35,17 @@ heard() { grep -qE -- "$1" "$log"; }
 as_service() { runuser -u orchestrator -- "$@"; }
 
 check_files() {
+  local program
   expect "the configuration is for the service's user only" says "stat -c '%U:%G %a' $configuration" "root:orchestrator 640"
   expect "so is the state" says "stat -c '%U:%G %a' $state" "orchestrator:orchestrator 750"
   as_service orchestrator check-config >"$work/check" || fail "the configuration cannot be used"
   expect "only the account is missing in it" says "grep -c . $work/check" 2
   expect "there is a place for logs" says "stat -c '%U:%G %a' $logs" "orchestrator:orchestrator 750"
   if command -v logrotate >/dev/null; then expect "they are rotated" logrotate --debug /etc/logrotate.d/orchestrator 2>"$work/rotation"; fi
+  # Without its cache, the loader knows only the system's own directories.
+  for program in /usr/bin/orchestrator{,-client}; do
+    expect "$program needs no compiler's runtime" "$(patchelf --print-interpreter "$program")" --inhibit-cache "$program" --version
+  done
   expect "there are manual pages" test -s /usr/share/man/man8/orchestrator.8.gz -a -s /usr/share/man/man1/orchestrator-client.1.gz
   # shellcheck disable=SC2016
   expect "bash completes commands" says 'bash -c "source /usr/share/bash-completion/completions/orchestrator-client

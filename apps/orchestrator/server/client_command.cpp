@@ -83,7 +83,7 @@ OwnCommand own_command(std::string_view name) {
 }
 
 bool lacks_rights(const std::string& message) {
-  return message.ends_with("Unauthorized") || message.find("Unauthorized: this needs the role") != std::string::npos;
+  return message.ends_with("Unauthorized") || message.contains("Unauthorized: this needs the role");
 }
 
 // The Go program's commands worked on the database, whatever the AuthenticationMethod. Here the server's user and root,

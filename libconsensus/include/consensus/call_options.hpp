@@ -24,8 +24,7 @@ struct ProposeOptions {
   bool forward = true;
 };
 
-// g++ 12 destroys the strings of an aggregate twice when the aggregate is made inside a co_await expression. Braces
-// therefore become a view: the same members, but it owns nothing; what it shows is copied before the call returns.
+// What braces become in a call. The view owns nothing; its text is copied before the call returns.
 struct ProposeOptionsView {
   TimePoint deadline = TimePoint::max();
   std::string_view idempotency_key{};
@@ -41,8 +40,7 @@ struct JoinOptions {
   TimePoint deadline = TimePoint::max();
 };
 
-// Any number of addresses in braces, or a list of them that has a name. A std::vector would do, but g++ 12 cannot
-// compile a std::initializer_list inside a co_await expression.
+// Any number of addresses in braces, or a list of them that has a name.
 class AddressesInBraces {
  public:
   template <std::convertible_to<std::string>... Address>

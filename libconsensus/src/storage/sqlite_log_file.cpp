@@ -31,8 +31,7 @@ constexpr const char* put_sql = "INSERT OR REPLACE INTO anchor(id, body) VALUES(
 // Whether PRAGMA quick_check found a page that it could not read, and not one that is spoiled: SQLite has two
 // texts for that (btree.c, checkList() and checkTreePage()).
 bool is_failed_read(std::string_view found) {
-  return found.find("failed to get page") != std::string_view::npos ||
-         found.find("unable to get the page") != std::string_view::npos;
+  return found.contains("failed to get page") || found.contains("unable to get the page");
 }
 
 }  // namespace

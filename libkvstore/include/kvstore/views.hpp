@@ -16,9 +16,8 @@
 
 namespace kvstore {
 
-// g++ 12 destroys the strings of an aggregate twice when the aggregate is made inside a co_await expression. A view has
-// the members of the aggregate it stands for and owns nothing, so nothing can be destroyed; what it shows is copied
-// before the call returns. Written out, views are safe there too: PutView{"key", "value"}, where Put{…} is not.
+// A view has the members of the aggregate that it stands for, and owns nothing. Its text is copied before the call
+// returns.
 struct PutView {
   std::string_view key{};
   std::string_view value{};
@@ -55,7 +54,7 @@ struct ClusterMasterView {
   }
 };
 
-// True for a variable, false for a temporary: one that is written out inside co_await is what g++ 12 destroys twice.
+// True for a variable, false for a temporary.
 template <class Value, class Type>
 concept NamedValue = std::is_lvalue_reference_v<Value> && std::convertible_to<Value, Type>;
 
@@ -76,8 +75,7 @@ class OperationInBraces {
   Operation operation_;
 };
 
-// Up to sixteen items in braces, each of which may be braces itself. It has a constructor for each number of them,
-// because g++ 12 cannot compile a std::initializer_list inside a co_await expression.
+// Up to sixteen items in braces, each of which may be braces itself.
 template <class Value, class Item, class Numbers = std::make_index_sequence<16>>
 class ListInBraces;
 

@@ -174,7 +174,7 @@ Refusal decode_refusal(const std::string& body) {
     const std::string text = refusal_text(item);
     if (refusal.text.empty()) refusal.text = one_line(text);
     // Consul answers 409 to a stale index and to a missing permission alike; only the text tells them apart.
-    if (text.find("Permission denied") != std::string::npos) refusal = {Errc::access_denied, one_line(text)};
+    if (text.contains("Permission denied")) refusal = {Errc::access_denied, one_line(text)};
   }
   return refusal;
 }

@@ -28,7 +28,7 @@ bool settle_removals(Transaction& transaction, const std::vector<Entry>& still_t
   for (Operation& operation : transaction) {
     const auto* removal = std::get_if<Delete>(&operation);
     if (removal == nullptr || !removal->expected) continue;
-    if (std::ranges::find(still_there, removal->key, &Entry::key) != still_there.end()) continue;
+    if (std::ranges::contains(still_there, removal->key, &Entry::key)) continue;
     operation = Check{removal->key, Version::absent};
     is_settled = true;
   }

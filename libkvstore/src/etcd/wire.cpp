@@ -149,7 +149,7 @@ enum GrpcCode : std::uint64_t { invalid_argument = 3, permission_denied = 7, exh
 // etcd has one code for many refusals; their texts are part of its API.
 // Source: api/v3rpc/rpctypes/error.go in etcd's sources.
 Errc errc_of_invalid_argument(std::string_view text) {
-  const auto says = [text](std::string_view part) { return text.find(part) != std::string_view::npos; };
+  const auto says = [text](std::string_view part) { return text.contains(part); };
   if (says("request is too large") || says("too many operations")) return Errc::too_large;
   if (says("authentication failed") || says("user name is empty")) return Errc::access_denied;
   return Errc::invalid_argument;
@@ -274,7 +274,7 @@ Refusal decode_refusal(unsigned status, const std::string& body, Effect effect) 
             "--config-file"};
   }
   const std::string text = code != 0 ? one_line(text_in(*document, "message")) : one_line(body);
-  const auto says = [&text](std::string_view part) { return text.find(part) != std::string::npos; };
+  const auto says = [&text](std::string_view part) { return text.contains(part); };
   if (says("authentication is not enabled")) return {Errc::access_denied, false, text, true};
   if (says("database space exceeded")) {
     return {Errc::too_large, false,

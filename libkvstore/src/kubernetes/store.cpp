@@ -254,10 +254,9 @@ awaitable<Result<Revision>> SliceStore::watch(std::string folder, Revision seen,
     const auto timeout = std::chrono::floor<seconds>(deadline - std::chrono::steady_clock::now()) - seconds(1);
     auto start = text_at(*answer, "/metadata/resourceVersion");
     std::erase_if(start, [](char letter) { return letter < '0' || letter > '9'; });
-    net::HttpRequest request{
-        .target = list_path_ + "&watch=true&resourceVersion=" + start +
-                  "&timeoutSeconds=" + std::to_string(std::max(timeout, seconds(2)).count()),
-        .is_enough = [](std::string_view body) { return body.find('\n') != std::string_view::npos; }};
+    net::HttpRequest request{.target = list_path_ + "&watch=true&resourceVersion=" + start +
+                                       "&timeoutSeconds=" + std::to_string(std::max(timeout, seconds(2)).count()),
+                             .is_enough = [](std::string_view body) { return body.contains('\n'); }};
     const auto event = co_await api_->call(std::move(request), http_client::Effect::read, deadline);
     if (event ? event->is_null() : (event.error().code == Errc::timeout && timeout < seconds(2))) co_return seen;
     if (!event && !is_conflict(event.error())) co_return named("watch", event.error());

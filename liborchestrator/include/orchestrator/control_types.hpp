@@ -80,7 +80,6 @@ struct Outage {
   std::string_view data_centers{};
 };
 
-// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
 struct RecoverOptions {
   RecoverOptions() = default;
 
@@ -202,7 +201,6 @@ struct ClusterExplanation {
   std::optional<ClusterHealth> health{};  // without master and successor
 };
 
-// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
 struct ReplicaOptions {
   ReplicaOptions() = default;
 

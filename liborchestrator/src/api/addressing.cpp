@@ -61,7 +61,7 @@ Result<InstanceKey> raw_key(const http::PathParameters& parameters) {
     return make_error(Errc::parse_error, "Invalid port: " + parameters["port"]);
   }
   const std::string host(without_blanks_around(parameters["host"]));
-  const bool bare_v6 = host.find(':') != std::string::npos && !host.starts_with('[');
+  const bool bare_v6 = host.contains(':') && !host.starts_with('[');
   const auto parsed = parse_instance_key(bare_v6 ? "[" + host + "]" : host, *port);
   if (!parsed || parsed->port != *port) {
     return make_error(Errc::parse_error, "Invalid host: " + host);

@@ -55,8 +55,7 @@ std::string forwarding_remedy(const MemberStatus& member, std::string_view error
       {"HTTP status 403", "add the host name that the proxy at {1} sends to HTTPAllowedHosts on {0}; then reload it"},
       {" file ", "correct that file on the node that reports it"},
   });
-  const auto found = std::ranges::find_if(
-      remedies, [&](const auto& each) { return error.find(each.first) != std::string_view::npos; });
+  const auto found = std::ranges::find_if(remedies, [&](const auto& each) { return error.contains(each.first); });
   const std::string_view remedy = found != remedies.end() ? found->second
                                                           : "set HTTPAdvertise on {0} to a URL that reaches this "
                                                             "member, and no other, from every node; then restart it";

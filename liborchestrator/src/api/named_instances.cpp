@@ -30,7 +30,7 @@ bool names_instances(std::string_view pattern) {
   const auto has = [pattern](std::string_view name) {
     return pattern.find(":" + std::string(name)) != std::string::npos;
   };
-  const bool is_discovery = pattern.find("discover/") != std::string::npos;
+  const bool is_discovery = pattern.contains("discover/");
   return !is_discovery && (has("host/:port") || has("candidateHost") || has("designatedHost") || has("pool") ||
                            std::ranges::any_of(cluster_variables, has));
 }

@@ -26,7 +26,7 @@ std::size_t end_of_string(std::string_view json, std::size_t at) {
 }  // namespace
 
 void hide_row_values(http::Response& response) {
-  const bool is_json = response.content_type.find("json") != std::string::npos;
+  const bool is_json = response.content_type.contains("json");
   if (!is_json && !response.content_type.starts_with("text/plain")) return;
   for (const auto words : introductions) {
     const std::string_view body = response.body;

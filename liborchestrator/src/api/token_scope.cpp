@@ -59,7 +59,7 @@ boost::asio::awaitable<Response> answer_if_covered(const ApiServices& services, 
     const bool is_covered = co_await covers_request(call, context);
     if (!is_covered) {
       const auto text = "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters;
-      if (context.request.path.find("/api/v3/") != std::string::npos) co_return http::problem(403, text);
+      if (context.request.path.contains("/api/v3/")) co_return http::problem(403, text);
       co_return call.envelope.error(text);
     }
   }
@@ -75,7 +75,7 @@ bool covers_cluster(const Call& call, topology::ClusterIndex index, const std::s
 }
 
 bool names_cluster(std::string_view pattern) {
-  const auto has = [pattern](std::string_view part) { return pattern.find(part) != std::string_view::npos; };
+  const auto has = [pattern](std::string_view part) { return pattern.contains(part); };
   return has(":host/") || has(":cluster") || has(":uid") || has(":recoveryId") || pattern == "audit-recovery/id/:id";
 }
 

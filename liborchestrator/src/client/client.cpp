@@ -16,7 +16,7 @@ namespace orchestrator {
 namespace {
 
 bool is_header_line(const std::string& text) {
-  return text.find(':') != std::string::npos && text.find_first_of("\r\n") == std::string::npos;
+  return text.contains(':') && text.find_first_of("\r\n") == std::string::npos;
 }
 
 Control::Pending<client::HttpAnswer> get_answer(Control& control, client::ControlRequest request) {

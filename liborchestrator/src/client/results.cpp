@@ -88,8 +88,7 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "ERROR") {
     // The legacy API has one status for all errors.
     const auto text = text_at(body, "Message");
-    return ControlError{
-        text.find("Unauthorized") != std::string::npos ? ControlErrc::access_denied : ControlErrc::unavailable, text};
+    return ControlError{text.contains("Unauthorized") ? ControlErrc::access_denied : ControlErrc::unavailable, text};
   }
   if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "OK")
     body = json::value(field(body, "Details"));

@@ -57,7 +57,7 @@ void advise_on_access(Diagnostics& advice, const Configuration& configuration) {
   if (needs_note_on_other_hosts(configuration)) {
     advise(advice, "AuthenticationMethod", std::string(note_on_other_hosts));
   }
-  const bool is_everybody = std::ranges::find(access.power_users, "*") != access.power_users.end();
+  const bool is_everybody = std::ranges::contains(access.power_users, "*");
   if (!access.power_groups.empty() && is_everybody && access.groups_header.empty()) {
     advise(advice, "PowerAuthGroups", "restricts nobody while PowerAuthUsers has its default, [\"*\"]; set that to []");
   }

@@ -233,7 +233,7 @@ void Codec<double>::print(const double& value, std::string& out) {
 std::string Codec<std::string>::read(const json::value& value, const Limits&, std::string& target) {
   if (!value.is_string()) return mismatch("a string", value);
   const std::string_view text = value.get_string();
-  if (text.find('\0') != std::string_view::npos) return "the string holds a NUL character";
+  if (text.contains('\0')) return "the string holds a NUL character";
   target = text;
   return {};
 }
@@ -245,7 +245,7 @@ std::string Codec<Secret>::read(const json::value& value, const Limits&, Secret&
   if (!value.is_string()) return fmt::format("expected a string, got {}", kind_of(value));
   const std::string_view text = value.get_string();
   if (text == Secret::redacted) return "the text stands for a secret in a dump and cannot be read back";
-  if (text.find('\0') != std::string_view::npos) return "the string holds a NUL character";
+  if (text.contains('\0')) return "the string holds a NUL character";
   target = Secret(std::string(text));
   return {};
 }

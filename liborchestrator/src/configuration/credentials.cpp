@@ -103,7 +103,7 @@ class OptionFile {
     if (equals == std::string_view::npos) return report(Severity::error, name, "has no value");
     auto value = read_value(trim(line.substr(equals + 1)));
     if (!value) return report(Severity::error, name, "the quotes around the value are not right");
-    if (value->find('\0') != std::string::npos) return report(Severity::error, name, "holds a NUL character");
+    if (value->contains('\0')) return report(Severity::error, name, "holds a NUL character");
     if (name == "user") {
       result_.user = std::move(*value);
     } else {

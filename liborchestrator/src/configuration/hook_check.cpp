@@ -36,7 +36,7 @@ bool is_executable_file(const std::filesystem::path& path) {
 }
 
 bool is_program(const std::string& name) {
-  if (name.find('/') != std::string::npos) return is_executable_file(name);
+  if (name.contains('/')) return is_executable_file(name);
   const char* path = std::getenv("PATH");
   std::istringstream directories(path != nullptr ? path : "/usr/local/bin:/usr/bin:/bin");
   for (std::string directory; std::getline(directories, directory, ':');) {
@@ -50,11 +50,11 @@ bool lacks_program(const std::string& shell, const std::string& command) {
   std::string next;
   std::istringstream(command) >> word >> next;
   constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-";
-  const bool has_fallback = command.find("||") != std::string::npos;
+  const bool has_fallback = command.contains("||");
   if (word.empty() || word.find_first_not_of(plain) != std::string::npos || next.starts_with('(') || has_fallback) {
     return false;
   }
-  if (word.find('/') == std::string::npos) {
+  if (!word.contains('/')) {
     const auto name = std::filesystem::path(shell).filename();
     const bool knows_builtins =
         (name == "bash" || name == "sh" || name == "dash") && std::getenv("BASH_ENV") == nullptr;
@@ -66,7 +66,7 @@ bool lacks_program(const std::string& shell, const std::string& command) {
 bool has_unclosed_quote(std::string_view command) {
   // Within these, quotes follow other rules.
   for (const std::string_view nested : {"<<", "$(", "$'", "`"}) {
-    if (command.find(nested) != std::string_view::npos) return false;
+    if (command.contains(nested)) return false;
   }
   char open = '\0';
   for (std::size_t at = 0; at < command.size(); ++at) {

@@ -165,7 +165,7 @@ class Loader {
     if (kv.kubernetes_master_services.empty() || !kv.kubernetes_address.empty()) return;
     const auto host = environment_("KUBERNETES_SERVICE_HOST");
     if (!host) return;
-    kv.kubernetes_address = (host->find(':') == std::string::npos ? *host : "[" + *host + "]") + ":" +
+    kv.kubernetes_address = (!host->contains(':') ? *host : "[" + *host + "]") + ":" +
                             environment_("KUBERNETES_SERVICE_PORT").value_or("443");
   }
 
@@ -371,7 +371,7 @@ LoadOutcome as_reload_of(const Configuration& current, LoadOutcome outcome,
   for (const Section& section : configuration_sections()) {
     for (const Key& key : section.keys) {
       if (!key.synonym_of.empty() || key.field.equal(current, *outcome.configuration)) continue;
-      if (std::ranges::find(overridden, key.name) != overridden.end()) {
+      if (std::ranges::contains(overridden, key.name)) {
         key.field.copy(*outcome.configuration, current);
       } else if (key.reload == Reload::live) {
         add_name(changed, key.name);

@@ -37,7 +37,7 @@ std::string explain(const boost::system::error_code& error, std::string_view tex
 bool is_comment(std::string_view name) {
   const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
   if (name.empty() || !is_letter(name.front())) return true;
-  return name.find("omment") != std::string_view::npos;
+  return name.contains("omment");
 }
 
 constexpr std::string_view replacement_character = "\xef\xbf\xbd";

@@ -406,7 +406,7 @@ class Rules {
     prefix += '/';
     if (kv.consul_address.empty() && kv.etcd_addresses.empty() && kv.zk_address.empty()) return;
     const auto bare = prefix.substr(std::min(prefix.find_first_not_of('/'), prefix.size()));
-    const auto has = [path = "/" + bare](std::string_view part) { return path.find(part) != std::string::npos; };
+    const auto has = [path = "/" + bare](std::string_view part) { return path.contains(part); };
     const auto is_control = [](unsigned char letter) { return letter < ' ' || letter == 0x7f; };
     if (has("//") || has("/./") || has("/../") || std::ranges::any_of(bare, is_control)) {
       warning("KVClusterMasterPrefix",

@@ -36,7 +36,7 @@ consensus::Result<void> try_peer(const TcpTransportOptions& options, const std::
 
 // What can be done about it here, or there.
 std::string remedy_for(const consensus::Error& error) {
-  const auto says = [&](std::string_view part) { return error.context.find(part) != std::string::npos; };
+  const auto says = [&](std::string_view part) { return error.context.contains(part); };
   if (error.code == Errc::tls_failed && says("permitted names")) {
     return says("'doctor'") ? "add a name of this node's certificate to RaftSSLValidNames on that node, and restart it"
                             : "if that node belongs to the group, add a name of its certificate to RaftSSLValidNames "

@@ -8,7 +8,7 @@ namespace orchestrator::group {
 bool must_give_way(const NodeIdentity& self, const NodeIdentity& foreign, const std::string& address,
                    const ConfiguredAddresses& configured) {
   if (self.configuration.voters.size() != 1) return false;
-  const bool is_told_to_join = std::ranges::find(configured.join, address) != configured.join.end();
+  const bool is_told_to_join = std::ranges::contains(configured.join, address);
   return is_told_to_join || foreign.configuration.voters.size() > 1 || foreign.address < self.address;
 }
 

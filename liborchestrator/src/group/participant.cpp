@@ -39,7 +39,7 @@ std::unique_ptr<LogStore> make_log(const GroupOptions& options, StateMachine& st
 }
 
 bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 bool is_leader(const CoreStatus& status, const NodeId& id) {

@@ -25,7 +25,7 @@ constexpr std::size_t most_removed_members = 64;
 constexpr auto without_throwing = asio::as_tuple(asio::use_awaitable);
 
 bool is_listed(const std::vector<std::string>& list, const std::string& text) {
-  return std::ranges::find(list, text) != list.end();
+  return std::ranges::contains(list, text);
 }
 
 std::string how_to_join(const GroupOptions& options) {

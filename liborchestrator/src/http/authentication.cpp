@@ -97,10 +97,10 @@ UserRole role_by_groups(const Request& request, const AuthenticationPolicy& poli
   auto role = UserRole::viewer;
   for (const auto element : split(headers.size() == 1 ? headers.front() : std::string_view(), ',')) {
     const auto name = trimmed(element);
-    if (std::ranges::find(policy.admin_groups, name) != policy.admin_groups.end()) {
+    if (std::ranges::contains(policy.admin_groups, name)) {
       return UserRole::admin;
     }
-    if (std::ranges::find(policy.operator_groups, name) != policy.operator_groups.end()) {
+    if (std::ranges::contains(policy.operator_groups, name)) {
       role = UserRole::operator_;
     }
   }

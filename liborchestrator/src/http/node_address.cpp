@@ -12,8 +12,7 @@ std::string NodeAddress::authority() const {
 std::optional<NodeAddress> parse_node_address(std::string_view uri) {
   const auto url = net::parse_url(uri);
   // In a URI an IPv6 address always has brackets: RFC 3986, section 3.2.2.
-  if (!url || url->scheme == net::Url::Scheme::none ||
-      (url->host.find(':') != std::string::npos && !url->authority.starts_with('['))) {
+  if (!url || url->scheme == net::Url::Scheme::none || (url->host.contains(':') && !url->authority.starts_with('['))) {
     return std::nullopt;
   }
   NodeAddress address;

@@ -12,8 +12,8 @@ namespace orchestrator::http {
 
 bool is_from_browser(const Request& request) {
   const auto agent = request.headers.find("User-Agent").value_or("");
-  return (agent.starts_with("Mozilla/") && agent.find("PowerShell/") == std::string_view::npos) ||
-         request.headers.find("Origin") || request.headers.find("Sec-Fetch-Site");
+  return (agent.starts_with("Mozilla/") && !agent.contains("PowerShell/")) || request.headers.find("Origin") ||
+         request.headers.find("Sec-Fetch-Site");
 }
 
 bool may_be_cross_site(const Request& request) {

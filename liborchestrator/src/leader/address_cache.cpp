@@ -51,7 +51,7 @@ HostAddresses addresses_for_others(const std::string& hostname, const std::vecto
   HostAddresses first;
   for (const auto& address : addresses) {
     const bool is_of_no_use = is_loopback(address) && !means_itself;
-    auto& place = is_of_no_use ? first.loopback : address.find(':') == std::string::npos ? first.ipv4 : first.ipv6;
+    auto& place = is_of_no_use ? first.loopback : !address.contains(':') ? first.ipv4 : first.ipv6;
     if (place.empty()) {
       place = address;
     }

@@ -50,7 +50,7 @@ bool is_rival(const StoreRepair& repair, const topology::Instance& master, const
 std::optional<topology::InstanceKey> possible_rival(const StoreRepair& repair) {
   const auto key = topology::parse_instance_key(repair.stored);
   const topology::InstanceKey master{repair.master.hostname, repair.master.port};
-  if (repair.is_own_value || repair.stored.find(':') == std::string::npos || !key || *key == master) {
+  if (repair.is_own_value || !repair.stored.contains(':') || !key || *key == master) {
     return std::nullopt;
   }
   return *key;

@@ -81,11 +81,11 @@ std::string_view class_of(const http::Route* route) {
     return "unknown";
   }
   const std::string_view pattern = route->pattern;
-  if (pattern.ends_with("/metrics") || pattern.find("-metrics-") != std::string_view::npos) {
+  if (pattern.ends_with("/metrics") || pattern.contains("-metrics-")) {
     return "metrics";
   }
-  if (pattern.find("/health") != std::string_view::npos || pattern.find("-check") != std::string_view::npos ||
-      pattern.ends_with("/_ping") || pattern.ends_with("/status") || pattern.ends_with("/raft-status")) {
+  if (pattern.contains("/health") || pattern.contains("-check") || pattern.ends_with("/_ping") ||
+      pattern.ends_with("/status") || pattern.ends_with("/raft-status")) {
     return "health";
   }
   return route->effect == http::Effect::writes ? "change" : "read";

@@ -31,9 +31,8 @@ std::string GraphiteSender::lines() const {
   std::string text;
   for (const auto& figure : figures.as_object()) {
     const std::string_view name = figure.key();
-    const bool is_gauge = name.find(".is_") != std::string_view::npos || name.ends_with("_length") ||
-                          name.ends_with("recent_count") || name.ends_with("dead_instances") ||
-                          name.ends_with("pending");
+    const bool is_gauge = name.contains(".is_") || name.ends_with("_length") || name.ends_with("recent_count") ||
+                          name.ends_with("dead_instances") || name.ends_with("pending");
     text += fmt::format("{}.{}.{} {} {}\n", path, name, is_gauge ? "value" : "count",
                         figure.value().to_number<std::uint64_t>(), now);
   }

@@ -92,7 +92,7 @@ void Reloader::follow_secret_files() {
 // A caller of the API must not make the server read just any file: it would run the hooks in it.
 std::string Reloader::reload_as_asked(const std::string& file) {
   const auto& paths = settings_.files.paths;
-  const bool is_read = std::ranges::find(paths, std::filesystem::path(file)) != paths.end();
+  const bool is_read = std::ranges::contains(paths, std::filesystem::path(file));
   if (file.empty() || is_read) {
     return reload();
   }

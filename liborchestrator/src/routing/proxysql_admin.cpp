@@ -94,7 +94,7 @@ Admin::Outcome<topology::mysql::ResultSet> Admin::execute(std::string statement,
   if (!result) {
     auto error = store_error(result.error(), Errc::store_failed);
     // SQLite's message for any write after PROXYSQL READONLY.
-    error.context += error.context.find("readonly database") != std::string::npos ? "; run PROXYSQL READWRITE" : "";
+    error.context += error.context.contains("readonly database") ? "; run PROXYSQL READWRITE" : "";
     co_return error;
   }
   co_return std::move(*result);

@@ -188,9 +188,7 @@ topology::recovery::PseudoGtid pseudo_gtid(const PseudoGtidSettings& from) {
   if (from.automatic) {
     markers.is_marker = topology::recovery::is_own_marker;
   } else if (!from.pattern.empty() && from.pattern_is_fixed_substring) {
-    markers.is_marker = [part = from.pattern](std::string_view text) {
-      return text.find(part) != std::string_view::npos;
-    };
+    markers.is_marker = [part = from.pattern](std::string_view text) { return text.contains(part); };
   } else if (!from.pattern.empty()) {
     markers.is_marker = Pattern::compile(from.pattern).pattern.value_or(Pattern());
   }

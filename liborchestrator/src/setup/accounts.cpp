@@ -94,7 +94,7 @@ std::set<std::string> privileges_on(Cluster& cluster, const InstanceKey& server,
   for (std::size_t at = 0; rows && at < rows->size(); ++at) {
     auto line = rows->row(at).text(std::size_t{0});
     line = line.substr(0, line.find(" TO "));
-    if (line.starts_with(verb) && line.find(" ON ") != std::string_view::npos) {
+    if (line.starts_with(verb) && line.contains(" ON ")) {
       found.emplace(line.substr(verb.size()));
     }
   }
@@ -275,7 +275,7 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   if (master.read_only && !options.standby) {
     return failure("the master {} is read-only; make it writable first", master.key.to_string());
   }
-  if (const auto own = cluster.text(master.key, "SHOW GRANTS"); own && own->find("GRANT OPTION") == std::string::npos) {
+  if (const auto own = cluster.text(master.key, "SHOW GRANTS"); own && !own->contains("GRANT OPTION")) {
     return failure(
         "{} cannot grant privileges on {}; give it GRANT ALL ON *.* ... WITH GRANT OPTION, or name another "
         "administrator with --user",
@@ -330,7 +330,7 @@ Result<std::vector<std::string>> hosts_of_account(Cluster& cluster, const Instan
 // A netmask cannot be compared here.
 std::optional<InstanceKey> find_excluded_server(Cluster& cluster, const std::string& pattern) {
   for (const auto& server : cluster.servers()) {
-    std::string question = pattern.find('/') == std::string::npos ? "SELECT 0" : "SELECT 1";
+    std::string question = !pattern.contains('/') ? "SELECT 0" : "SELECT 1";
     for (const auto& name : cluster.names_of(server.key)) {
       question += fmt::format(" OR {} LIKE {}", sql_text(name.hostname), sql_text(pattern));
     }

@@ -116,9 +116,8 @@ class LaterStatements {
       is_later_ = parsed && !position_.contains(*parsed);
       has_passed_position_ = has_passed_position_ || !is_later_;
     } else if (is_later_ && type.starts_with("Query") && re2::RE2::PartialMatch(info, creation)) {
-      std::erase_if(missing_, [&](const Object& each) {
-        return text.find(each.name) != std::string_view::npos && is_created_by(each, text);
-      });
+      std::erase_if(missing_,
+                    [&](const Object& each) { return text.contains(each.name) && is_created_by(each, text); });
     }
   }
 

@@ -37,4 +37,4 @@ add_library(orchestrator_state STATIC
 orchestrator_configure_part(orchestrator_state)
 target_link_libraries(orchestrator_state
   PUBLIC consensus::core topology::mysql orchestrator::boost
-  PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite::SQLite3 Boost::json fmt::fmt)
+  PRIVATE orchestrator_configuration orchestrator_shared SQLiteCpp SQLite3::SQLite3 Boost::json fmt::fmt)

@@ -13,9 +13,8 @@
 
 namespace topology {
 
-// g++ 12 destroys the strings of an aggregate twice when the aggregate is made inside a co_await expression. A view has
-// the members of the aggregate it stands for and owns nothing, so nothing can be destroyed; what it shows is copied
-// before the call returns. Written out, views are safe there too: InstanceKeyView{"db1", 3306}.
+// A view has the members of the aggregate that it stands for, and owns nothing. Its text is copied before the call
+// returns.
 struct InstanceKeyView {
   std::string_view hostname{};
   std::uint16_t port = 0;

@@ -202,7 +202,7 @@ std::vector<std::string> explain(const Topology& topology, NodeIndex index, cons
   }
   for (const auto warning : finding.structure_warnings) {
     auto sentence = explain(topology, node, warning, finding, evidence);
-    if (std::ranges::find(sentences, sentence) == sentences.end()) {
+    if (!std::ranges::contains(sentences, sentence)) {
       sentences.push_back(std::move(sentence));
     }
   }

@@ -48,7 +48,7 @@ void count_binlog_format(AnalysisFacts& facts, Tally& tally, const Instance& rep
   facts.count_mixed_logging_replicas += replica.binlog_format == "MIXED" ? 1 : 0;
   facts.count_row_logging_replicas += replica.binlog_format == "ROW" ? 1 : 0;
   const VersionNumber series{replica.version.number.major, replica.version.number.minor, 0};
-  if (std::ranges::find(tally.logging_versions, series) == tally.logging_versions.end()) {
+  if (!std::ranges::contains(tally.logging_versions, series)) {
     tally.logging_versions.push_back(series);
   }
 }

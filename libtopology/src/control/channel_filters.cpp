@@ -33,7 +33,7 @@ std::string mysql_filter(const Filter& filter) {
   for (auto& entry : entries) {
     const auto dot = name.ends_with("_table") ? entry.find('.') : std::string::npos;
     entry = name.starts_with("replicate_wild_") ? mysql::quoted(entry)
-            : dot == std::string::npos          ? identifier(entry)
+            : dot == std::string::npos ? identifier(entry)
                                        : identifier(entry.substr(0, dot)) + "." + identifier(entry.substr(dot + 1));
   }
   return format("{} = ({})", boost::to_upper_copy(name), join(entries, ", "));

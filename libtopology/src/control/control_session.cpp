@@ -179,7 +179,7 @@ asio::awaitable<Result<void>> ControlSession::run(ControlStatements statements, 
     }
     next += answer->results.size();
     const auto& statement = statements[next++];
-    if (std::ranges::find(statement.fulfilled_by, answer->failure->number) != statement.fulfilled_by.end()) {
+    if (std::ranges::contains(statement.fulfilled_by, answer->failure->number)) {
       continue;
     }
     if (!first_error) {

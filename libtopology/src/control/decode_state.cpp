@@ -65,7 +65,7 @@ TransactionSet own_gtids_in(std::string_view owned, const std::string& uuid) {
   auto text = uuid;
   const auto start = owned.find(uuid);
   auto rest = start == std::string_view::npos ? "" : owned.substr(start + uuid.size());
-  while (rest.starts_with(':') && rest.find('#') != std::string_view::npos) {
+  while (rest.starts_with(':') && rest.contains('#')) {
     const auto session = rest.find('#');
     text += rest.substr(0, session);
     rest.remove_prefix(std::min(rest.find_first_not_of("0123456789", session + 1), rest.size()));

@@ -34,7 +34,7 @@ boost::asio::awaitable<std::chrono::days> read_password_lifetime(ServerControl& 
   std::string days;
   if (const auto at = account.rfind(interval); at != std::string::npos) {
     days = account.substr(at + interval.size());
-  } else if (!account.empty() && account.find(" PASSWORD EXPIRE NEVER") == std::string::npos) {
+  } else if (!account.empty() && !account.contains(" PASSWORD EXPIRE NEVER")) {
     const auto value = co_await server.read_variable("default_password_lifetime", deadline);
     days = value ? *value : "";
   }

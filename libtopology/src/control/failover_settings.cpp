@@ -93,9 +93,8 @@ bool starts_super_read_only(const ResultSet& variables) {
 // The other needs make a failover better.
 bool may_promote(const std::vector<std::string_view>& missing, const ServerVersion& version) {
   constexpr std::array indispensable{Need::replication_status, Need::replication_threads, Need::read_only};
-  return std::ranges::none_of(indispensable, [&](Need need) {
-    return std::ranges::find(missing, privilege_for(need, version)) != missing.end();
-  });
+  return std::ranges::none_of(indispensable,
+                              [&](Need need) { return std::ranges::contains(missing, privilege_for(need, version)); });
 }
 
 bool may_move_events(const ResultSet& grants, const ServerVersion& version) {

@@ -14,7 +14,7 @@ bool is_client_error(std::uint32_t number) noexcept {
 
 template <std::size_t Count>
 bool contains(const std::array<std::uint32_t, Count>& numbers, std::uint32_t number) noexcept {
-  return std::ranges::find(numbers, number) != numbers.end();
+  return std::ranges::contains(numbers, number);
 }
 
 // Sent to open connections when a server shuts down, or left in the socket by one that is gone.

@@ -17,7 +17,7 @@ template <class Address>
 bool is_address(int family, std::string_view host) noexcept {
   Address ignored{};
   const std::string text(host);
-  return text.find('\0') == std::string::npos && inet_pton(family, text.c_str(), &ignored) == 1;
+  return !text.contains('\0') && inet_pton(family, text.c_str(), &ignored) == 1;
 }
 
 bool is_ipv6_address(std::string_view host) noexcept {
@@ -90,7 +90,7 @@ InstanceKey InstanceKey::reattached() const {
 }
 
 std::string InstanceKey::to_string() const {
-  const bool bracketed = hostname.find(':') != std::string::npos;
+  const bool bracketed = hostname.contains(':');
   return (bracketed ? "[" + hostname + "]" : hostname) + ":" + std::to_string(port);
 }
 

@@ -14,7 +14,7 @@ namespace {
 // "" when the text is no IPv6 address.
 std::string shortest_address(const std::string& text) {
   in6_addr address{};
-  if (text.find('\0') != std::string::npos || inet_pton(AF_INET6, text.c_str(), &address) != 1) {
+  if (text.contains('\0') || inet_pton(AF_INET6, text.c_str(), &address) != 1) {
     return {};
   }
   std::array<char, INET6_ADDRSTRLEN> shortest{};
@@ -29,7 +29,7 @@ std::string shortest_address(const std::string& text) {
 
 std::string plain_host(std::string_view host) {
   std::string plain(host);
-  if (plain.find(':') != std::string::npos) {
+  if (plain.contains(':')) {
     if (auto address = shortest_address(plain); !address.empty()) {
       return address;
     }

@@ -8,8 +8,7 @@ namespace {
 
 const std::string& stable_name(const ServerIdentity& identity) noexcept {
   const auto& reported = identity.report_host;
-  const bool is_name =
-      reported.find_first_not_of("0123456789.") != std::string::npos && reported.find(':') == std::string::npos;
+  const bool is_name = reported.find_first_not_of("0123456789.") != std::string::npos && !reported.contains(':');
   return is_name ? reported : identity.hostname;
 }
 

@@ -32,7 +32,7 @@ bool is_loss(std::uint32_t number) noexcept {
 // A connection was closed or refused. Both vendors show ECONNREFUSED as "(111" (seen on MariaDB 10.11 and MySQL 8.4).
 bool shows_end(const ReplicationChannel& channel) {
   constexpr std::uint32_t cannot_connect = 2003;
-  return channel.last_io_errno != cannot_connect || channel.last_io_error.find("(111") != std::string::npos;
+  return channel.last_io_errno != cannot_connect || channel.last_io_error.contains("(111");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ bool requires_tls(const mysql::ResultSet& answer) {
   constexpr std::array clauses{" REQUIRE SSL", " REQUIRE X509", " REQUIRE ISSUER", " REQUIRE SUBJECT",
                                " REQUIRE CIPHER"};
   const auto text = answer.empty() ? std::string_view() : answer.row(0).text(std::size_t{0});
-  return std::ranges::any_of(clauses, [&](const char* each) { return text.find(each) != std::string_view::npos; });
+  return std::ranges::any_of(clauses, [&](const char* each) { return text.contains(each); });
 }
 
 // If a certain server is expected, the first answer tells which one it is.

@@ -167,7 +167,7 @@ void look_up(const std::string& host, LookUp& result) {
   for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
     std::array<char, NI_MAXHOST> text{};
     if (getnameinfo(entry->ai_addr, entry->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0 &&
-        std::ranges::find(addresses, text.data()) == addresses.end()) {
+        !std::ranges::contains(addresses, text.data())) {
       addresses.emplace_back(text.data());
     }
   }

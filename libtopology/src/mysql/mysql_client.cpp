@@ -269,7 +269,7 @@ class MysqlConnection final : public ClientConnection {
     // The rest of the text is about the plugin directory of apply_options().
     error_text_ = error_text_.substr(0, error_text_.find(':'));
     for (const char* name : {"'mysql_clear_password'", "'dialog'"}) {
-      if (!verifies_identity() && error_text_.find(name) != std::string::npos) {
+      if (!verifies_identity() && error_text_.contains(name)) {
         error_number_ = server_errno::connector_plugin_not_allowed;
       }
     }

@@ -13,8 +13,7 @@ namespace asio = boost::asio;
 
 bool must_go_alone(std::string_view query) noexcept {
   constexpr std::array<std::string_view, 4> dangerous{";", "--", "#", "/*"};
-  return std::ranges::any_of(dangerous,
-                             [&](std::string_view piece) { return query.find(piece) != std::string_view::npos; });
+  return std::ranges::any_of(dangerous, [&](std::string_view piece) { return query.contains(piece); });
 }
 
 std::string trimmed_query(std::string_view query) {

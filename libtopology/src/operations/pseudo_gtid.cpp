@@ -32,7 +32,7 @@ class EventDigests {
          "Table_map"});
     const std::string_view type = event.type;
     std::string_view text = event.info;
-    const auto contains = [&](const std::string& part) { return text.find(part) != std::string_view::npos; };
+    const auto contains = [&](const std::string& part) { return text.contains(part); };
     if (type == "Table_map") {
       table_ = text.substr(std::min(text.find('('), text.size()));
     }
@@ -188,7 +188,7 @@ std::string marker_name(std::chrono::system_clock::time_point now, std::uint32_t
 }
 
 bool is_own_marker(std::string_view text) noexcept {
-  return text.find("`_pseudo_gtid_`.`_asc:") != std::string_view::npos;
+  return text.contains("`_pseudo_gtid_`.`_asc:");
 }
 
 }  // namespace topology::recovery

@@ -122,9 +122,7 @@ Done search_log(Operation& operation, Server& server) {
   const auto kind = operation.row->kind;
   auto settings = operation.options.pseudo_gtid;
   if (kind == Kind::find_event || kind == Kind::last_relay_event) {
-    settings.is_marker = [&wanted = operation.request.value](std::string_view text) {
-      return text.find(wanted) != std::string_view::npos;
-    };
+    settings.is_marker = [&wanted = operation.request.value](std::string_view text) { return text.contains(wanted); };
   } else if (!settings.is_marker) {
     co_return refusal("neither AutoPseudoGTID nor PseudoGTIDPattern is set");
   }

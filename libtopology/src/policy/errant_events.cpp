@@ -87,7 +87,7 @@ std::string ErrantEvents::change_by(const LogEvent& event) const {
     table = event.info.substr(name, event.info.rfind(')') - name);
   } else if (event.type.starts_with("Query")) {
     table = table_of_statement(event.info);
-  } else if (event.type.find("_rows") != std::string::npos || std::ranges::count(without_own_effect, event.type) > 0) {
+  } else if (event.type.contains("_rows") || std::ranges::count(without_own_effect, event.type) > 0) {
     table.reset();
   }
   return !table || local_tables_.contains(*table) ? "" : table->empty() ? "its data" : "the table " + *table;

@@ -75,7 +75,7 @@ std::vector<InstanceKey> namesakes_of(const Topology& topology, const ServerStat
     const auto& node = topology.node(*writer);
     const auto& uuid = master.server_uuid;
     if ((!own.claimed_alias.empty() && own.claimed_alias == cluster.alias) ||
-        (!uuid.empty() && node.instance()->executed_gtid_set.find(uuid) != std::string::npos)) {
+        (!uuid.empty() && node.instance()->executed_gtid_set.contains(uuid))) {
       found.push_back(node.key());
     }
   }

@@ -95,7 +95,7 @@ std::optional<SystemTime> time_of(const std::string& text) {
 
 // A MySQL set has a colon between source and numbers, a MariaDB position has none.
 std::optional<TransactionSet> set_of(const std::string& text) {
-  const auto flavour = text.find(':') == std::string::npos ? Flavour::mariadb : Flavour::mysql;
+  const auto flavour = !text.contains(':') ? Flavour::mariadb : Flavour::mysql;
   auto set = text.empty() ? TransactionSet() : TransactionSet::parse(flavour, text);
   return set ? std::optional(std::move(*set)) : std::nullopt;
 }

@@ -40,7 +40,7 @@ TransactionSet written_by(const Instance& master, const TransactionSet& transact
 // MySQL 8.4).
 bool has_seen_end(const ServerState& replica, const LostMaster& lost) {
   const auto* const channel = source_channel(replica, lost);
-  return channel != nullptr && is_from(*channel, lost) && channel->last_io_error.find("(111") != std::string::npos;
+  return channel != nullptr && is_from(*channel, lost) && channel->last_io_error.contains("(111");
 }
 
 // A receiver that has reached the dying process shows error 2013 until its next attempt, a minute later.

@@ -274,8 +274,7 @@ bool are_filters_of_master(const std::string& filters, const LostMaster& lost,
   }
   const bool is_shared =
       std::ranges::all_of(replicas, [&](const Contender* other) { return filters_of(other->state, lost) == filters; });
-  const bool only_ignores = filters.find("ignore_") != std::string::npos && filters.find("do_") == std::string::npos &&
-                            filters.find("rewrite_") == std::string::npos;
+  const bool only_ignores = filters.contains("ignore_") && !filters.contains("do_") && !filters.contains("rewrite_");
   return is_shared && replicas.size() > (only_ignores ? 0U : 1U);
 }
 

@@ -31,7 +31,7 @@ if(TARGET example_simulate_state_machine)
 endif()
 
 # Only with the test preset "long".
-find_program(SECOND_COMPILER NAMES clang++-19 clang++)
+find_program(SECOND_COMPILER NAMES clang++-22 clang++)
 if(SECOND_COMPILER AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   orchestrator_add_long_test(consensus_two_compilers
     "${CMAKE_CURRENT_SOURCE_DIR}/two_compilers.sh" $<TARGET_FILE:raft-simulate> "${SECOND_COMPILER}")

@@ -12,7 +12,7 @@ directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 
 boost=${BOOST_ROOT:-/usr}
-flags=(-std=c++20 -O1 -DBOOST_ASIO_SEPARATE_COMPILATION -DBOOST_BEAST_SEPARATE_COMPILATION
+flags=(-std=c++23 -O1 -DBOOST_ASIO_SEPARATE_COMPILATION -DBOOST_BEAST_SEPARATE_COMPILATION
   "-I$library/include" "-I$library/src" "-I$root/libnet" "-I$boost/include")
 mapfile -t sources < <(find "$library/src" -name '*.cpp' | sort)
 sources+=("$root"/libnet/boost_compiled/*.cpp "$root"/libnet/net/*.cpp "$root/tests/consensus/simulation/raft_simulate.cpp"

@@ -1,7 +1,7 @@
 # The parts by themselves.
 orchestrator_add_test(state_test LABELS unit
   SOURCES proposal_test.cpp reference_test.cpp sample_commands.cpp sqlite_replacement_test.cpp sqlite_trouble_test.cpp state_service_test.cpp tables_test.cpp
-  DEPENDS orchestrator_state SQLiteCpp SQLite::SQLite3)
+  DEPENDS orchestrator_state SQLiteCpp SQLite3::SQLite3)
 target_compile_definitions(state_test PRIVATE GOLDEN_COMMANDS="${CMAKE_CURRENT_SOURCE_DIR}/golden_commands.txt"
   STATE_REFERENCE="${CMAKE_CURRENT_SOURCE_DIR}/state-tables.md")
 

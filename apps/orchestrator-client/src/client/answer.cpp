@@ -399,7 +399,7 @@ Failure server_failure(const Command& command, const Options& options, const jso
 
 // The body tells which credential was refused; see http::Authenticator::refusal().
 std::string_view remedy_for_401(std::string_view body, const Options& options) {
-  const auto says = [body](std::string_view words) { return body.find(words) != std::string_view::npos; };
+  const auto says = [body](std::string_view words) { return body.contains(words); };
   if (says("Invalid OU")) {
     return "the client certificate is missing, or its OU is not in the server's SSLValidOUs; see --cert-file";
   }
@@ -411,7 +411,7 @@ std::string_view remedy_for_401(std::string_view body, const Options& options) {
   if (says("API token") || !options.token.empty() || !options.token_file.empty()) {
     return "the API token is unknown, expired or revoked; see --token-file";
   }
-  if (!options.user.empty() || options.api.find('@') != std::string::npos) {
+  if (!options.user.empty() || options.api.contains('@')) {
     return "the user name or password is wrong; check ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD, or -b";
   }
   return "set ORCHESTRATOR_AUTH_USER and ORCHESTRATOR_AUTH_PASSWORD, or -b user:password";
@@ -421,7 +421,7 @@ std::string status_text(const HttpAnswer& answer, const Options& options) {
   std::string text = std::to_string(answer.status);
   if (!answer.reason.empty()) text += " " + answer.reason;
   if (answer.status == 401) text += " (" + std::string(remedy_for_401(answer.body, options)) + ")";
-  if (answer.status == 429 && answer.body.find("failed logins") != std::string::npos) {
+  if (answer.status == 429 && answer.body.contains("failed logins")) {
     text += " (too many wrong passwords from this address; try again in a minute)";
   }
   if (answer.status >= 300 && answer.status < 400) text += " (redirects are not followed; give the API's own URL)";
@@ -458,7 +458,7 @@ std::string warning_in(const Command& command, const HttpAnswer& answer) {
   if (command.effect != Effect::recovers) return {};
   const json::value value = json_of(answer);
   const std::string text = raw_text_of(member_or_null(value, "Message"));
-  if (is_error_envelope(value) || text.find(", with errors: ") == std::string::npos) return {};
+  if (is_error_envelope(value) || !text.contains(", with errors: ")) return {};
   return one_line(text);
 }
 

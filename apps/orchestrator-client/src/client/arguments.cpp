@@ -104,7 +104,7 @@ std::vector<std::string> example_arguments(const Command& command) {
 std::string example_line(const Command& command) {
   std::string line = "orchestrator-client";
   for (const std::string& word : example_arguments(command)) {
-    line += word.find(' ') == std::string::npos ? " " + word : " '" + word + "'";
+    line += !word.contains(' ') ? " " + word : " '" + word + "'";
   }
   return line;
 }

@@ -33,7 +33,7 @@ Result<InstanceArgument> parse_instance(std::string_view text, std::uint16_t def
     const std::string_view rest = text.substr(bracket + 1);
     if (!rest.empty() && (rest.front() != ':' || rest.size() == 1)) return invalid();
     if (!rest.empty()) port = rest.substr(1);
-    if (instance.host.find(':') == std::string::npos) return invalid();
+    if (!instance.host.contains(':')) return invalid();
   } else if (std::count(text.begin(), text.end(), ':') > 1) {
     instance.host = text;
   } else {
@@ -55,7 +55,7 @@ Result<InstanceArgument> parse_instance(std::string_view text, std::uint16_t def
 
 std::string display_key(std::string_view host, std::string_view port) {
   std::string text(host);
-  if (host.find(':') != std::string_view::npos && !host.starts_with('[')) text = "[" + text + "]";
+  if (host.contains(':') && !host.starts_with('[')) text = "[" + text + "]";
   text += ':';
   text += port;
   return text;

@@ -304,7 +304,7 @@ std::optional<Failure> read_environment(const Variables& environment, const po::
 // A URL may hold a password.
 bool is_secret(const po::option& option) {
   return option.string_key == "auth" || option.string_key == "headers-auth" ||
-         (option.string_key == "api" && option.value.front().find('@') != std::string::npos);
+         (option.string_key == "api" && option.value.front().contains('@'));
 }
 
 }  // namespace

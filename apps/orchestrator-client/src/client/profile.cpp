@@ -82,7 +82,7 @@ class Script {
     const std::string name(assigned_name(word.text));
     if (name.empty()) return;
     if (command.after == ShellCommand::After::failure && is_certain_) return;  // never carried out
-    if (!word.is_whole || (!is_certain_ && condition_.find(name) == std::string::npos)) return refuse(name, command);
+    if (!word.is_whole || (!is_certain_ && !condition_.contains(name))) return refuse(name, command);
     set(name, word.text.substr(name.size() + 1));
   }
 
@@ -119,7 +119,7 @@ class Script {
 Profile parse_profile(std::string_view text, const ShellValues& values) {
   auto decoded = decode_text(text);
   if (!decoded) return {{}, {}, decoded.error().context};
-  if (decoded->find('\n') == std::string::npos) std::replace(decoded->begin(), decoded->end(), '\r', '\n');
+  if (!decoded->contains('\n')) std::replace(decoded->begin(), decoded->end(), '\r', '\n');
   return Script(values).read(*decoded);
 }
 

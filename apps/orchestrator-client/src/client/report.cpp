@@ -102,7 +102,7 @@ std::string legacy_lines(const OperationRow& row, const Options& options, const 
 std::string dry_run_lines(const Report& report) {
   constexpr std::string_view opening = "Dry run, nothing was changed";
   const std::string message = escaped(report.message);
-  const bool says_so = message.find(opening) != std::string::npos;
+  const bool says_so = message.contains(opening);
   return (says_so ? message : std::string(opening) + ": " + message) + "\n" +
          effect_lines(report.statements, report.tree);
 }
@@ -125,7 +125,7 @@ std::string report_lines(const Command& command, const Options& options, const R
 }
 
 std::string with_name(const std::string& message, const std::string& name) {
-  const bool has_name = message.find(name) != std::string::npos;
+  const bool has_name = message.contains(name);
   return (has_name ? message : message.empty() ? name : message + ": " + name) + "\n";
 }
 
@@ -158,7 +158,7 @@ std::vector<std::string> report_notes(const OperationRow& row, const Options& op
     const std::string key = key_text(replica.key);
     const std::string error = escaped(replica.error);
     const bool is_told = std::ranges::any_of(
-        notes, [&](const std::string& note) { return note.find(key) != std::string::npos && note.ends_with(error); });
+        notes, [&](const std::string& note) { return note.contains(key) && note.ends_with(error); });
     if (!is_told) notes.push_back("error: " + key + ": " + error);
   }
   return notes;

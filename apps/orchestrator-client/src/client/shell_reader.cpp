@@ -11,7 +11,7 @@ constexpr std::string_view separators = "\n;&|()";
 constexpr std::string_view ends_of_word = " \t\r\n;&|()<>";
 
 bool is_one_of(std::string_view set, char character) {
-  return set.find(character) != std::string_view::npos;
+  return set.contains(character);
 }
 
 std::size_t name_length(std::string_view text) {

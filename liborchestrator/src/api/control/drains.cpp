@@ -192,7 +192,7 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
     const auto& server = report.servers[at];
     auto steps = report.steps;
     std::erase_if(steps, [&](const std::string& step) {
-      return report.servers.size() > 1 && step.find(server.to_string()) == std::string::npos;
+      return report.servers.size() > 1 && !step.contains(server.to_string());
     });
     auto line =
         audit_line(call, name, server,

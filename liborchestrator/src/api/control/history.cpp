@@ -22,7 +22,7 @@ constexpr std::chrono::minutes recently{5};
 void add_failed_hooks(state::Recovery& recovery, const std::vector<state::RecoveryStep>& steps) {
   for (const auto& step : steps) {
     const auto hook = step.message.substr(0, step.message.find(':'));  // "PostFailoverProcesses 2"
-    const auto names_it = [&](const std::string& error) { return error.find(hook) != std::string::npos; };
+    const auto names_it = [&](const std::string& error) { return error.contains(hook); };
     if (step.name == "hook" && step.phase == "failed" && std::ranges::none_of(recovery.errors, names_it)) {
       recovery.errors.push_back(step.message);
     }

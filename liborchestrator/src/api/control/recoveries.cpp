@@ -34,14 +34,14 @@ Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
   }
   if (context.parameters.has("host")) {
     const auto named = instance_key(context.parameters, call.services.fleet, *call.topology);
-    if (named && std::ranges::find(masters, *named) != masters.end()) {
+    if (named && std::ranges::contains(masters, *named)) {
       return *named;
     }
   }
   if (context.parameters.has("clusterHint")) {
     const auto hint = topology::parse_instance_key(context.parameters["clusterHint"]);
     auto named = hint ? call.services.fleet.resolved(*hint) : InstanceKey();
-    if (std::ranges::find(masters, named) != masters.end()) {
+    if (std::ranges::contains(masters, named)) {
       return named;
     }
   }

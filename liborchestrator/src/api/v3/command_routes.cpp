@@ -169,7 +169,7 @@ std::string unknown_field(const CommandRoute& action, const json::object& body) 
   const auto names = boost::algorithm::join(known, ", ");
   for (const auto& field : body) {
     const std::string name(field.key());
-    if (std::ranges::find(known, name) == known.end()) {
+    if (!std::ranges::contains(known, name)) {
       return "Unknown field " + name + "; this action takes " + (names.empty() ? "none" : names) + "; nothing was done";
     }
   }

@@ -127,7 +127,7 @@ std::string failure_text(const api::OperationAnswer& answer) {
   const auto& report = answer.result.report;
   for (const auto* const details : {&report.errors, &report.lines}) {
     for (const auto& detail : *details) {
-      if (text.find(detail) == std::string::npos) {
+      if (!text.contains(detail)) {
         text += "\n" + detail;
       }
     }

@@ -18,7 +18,6 @@
 
 namespace topology::operations {
 
-// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
 struct Request {
   Request() = default;
   Request(std::string_view name, InstanceKey of, std::optional<InstanceKey> to = std::nullopt)

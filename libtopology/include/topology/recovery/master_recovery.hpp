@@ -102,8 +102,7 @@ struct MasterFailure {
 // RecoveryReport::has_lost_successor is set, and it needs a recovery of its own.
 //
 // Returns in any case, within the sum of its timeouts and what the hooks and relay logs take. The ports must be alive
-// until it does. With g++ 12, the arguments need names (topology/views.hpp). Runs on the caller's executor, which must
-// run one handler at a time.
+// until it does. Runs on the caller's executor, which must run one handler at a time.
 [[nodiscard]] boost::asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, RecoveryOptions options,
                                                                     Ports ports);
 

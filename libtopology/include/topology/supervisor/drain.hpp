@@ -9,7 +9,6 @@
 
 namespace topology::supervisor {
 
-// Has a constructor, so that g++ 12 compiles it correctly inside co_await.
 struct DrainOptions {
   DrainOptions() = default;
 

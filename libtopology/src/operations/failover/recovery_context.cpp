@@ -131,7 +131,7 @@ asio::awaitable<bool> RecoveryContext::is_still_dead(WhyUnfit why_unfit) {
 }
 
 bool RecoveryContext::is_answering(const InstanceKey& replica) const noexcept {
-  return std::ranges::find(answering_, replica) != answering_.end();
+  return std::ranges::contains(answering_, replica);
 }
 
 asio::awaitable<void> RecoveryContext::publish(InstanceKey master) {

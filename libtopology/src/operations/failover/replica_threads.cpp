@@ -205,7 +205,7 @@ ReplicaThreads::Done ReplicaThreads::roll_back_partial_transaction(InstanceKey h
     const auto& state = replica_.candidate().state;
     const bool has_ended = each.sql_thread != ThreadState::running;
     return state.version.is_mariadb() || replica_.ends_in_partial_transaction() ? has_ended
-           : has_owner                                                          ? state.gtid_owners.empty()
+           : has_owner ? state.gtid_owners.empty()
                        : has_ended || each.read_coordinates == each.exec_coordinates;
   };
   if (done) {

@@ -56,7 +56,7 @@ asio::awaitable<Result<void>> check_offset(mysql::ServerControl& donor, BinlogCo
     }
     const auto text = rows->empty() ? std::nullopt : rows->row(0).get(std::size_t{0});
     const auto before = TransactionSet::parse(Flavour::mariadb, text.value_or(""));
-    co_return text&& before&& applied.contains(*before) ? Result<void>() : mismatch;
+    co_return text && before && applied.contains(*before) ? Result<void>() : mismatch;
   }
   mysql::LogRange range{.from = end, .channel = {}, .events = 1};
   const auto events = co_await donor.read_log_events(std::move(range), deadline);

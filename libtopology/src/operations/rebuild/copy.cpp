@@ -92,8 +92,7 @@ Done check_donor(Operation& operation, Server& server, Server& master, Server& d
   }
   if (done && !operation.options.rebuilds_by_hook) {
     done = co_await check_clone(server, donor);
-    if (const auto host = source_change(operation, "", donor).source.hostname;
-        done && host.find(':') != std::string::npos) {
+    if (const auto host = source_change(operation, "", donor).source.hostname; done && host.contains(':')) {
       done = refusal("CLONE takes no IPv6 address; give {} a host name", donor.key());
     }
   }

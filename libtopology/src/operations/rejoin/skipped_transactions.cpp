@@ -57,7 +57,7 @@ boost::asio::awaitable<Result<std::uint32_t>> read_writer_id(const Operation& op
     co_return turn.error();
   }
   const std::function<bool(const mysql::LogEvent&)> visit = [&](const mysql::LogEvent& event) {
-    id = event.type.starts_with("Gtid") && event.info.find(uuid) != std::string::npos ? event.server_id : 0;
+    id = event.type.starts_with("Gtid") && event.info.contains(uuid) ? event.server_id : 0;
     return id == 0;
   };
   const mysql::LogRange range{{*file, 0}, ""};

@@ -36,7 +36,7 @@ asio::awaitable<std::vector<VoterView>> MasterMonitor::ask_voters(InstanceKey ma
 
 void MasterMonitor::watch(std::vector<WatchedMaster> masters) {
   const auto is_unwatched = [&](const auto& known) {
-    return std::ranges::find(masters, known.first, &WatchedMaster::key) == masters.end();
+    return !std::ranges::contains(masters, known.first, &WatchedMaster::key);
   };
   std::erase_if(judgements_, is_unwatched);
   std::erase_if(lost_only_here_, is_unwatched);
