@@ -93,7 +93,7 @@ std::string authority_bundle() {
 
 bool uses_openssl() noexcept {
   const char* name = "";
-  mariadb_get_infov(nullptr, MARIADB_TLS_LIBRARY, &name);
+  mariadb_get_infov(nullptr, MARIADB_TLS_LIBRARY, static_cast<void*>(&name));
   return std::string_view(name).starts_with("OpenSSL");
 }
 

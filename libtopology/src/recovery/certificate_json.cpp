@@ -5,8 +5,8 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
-#include <cstdio>
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include "topology/text.hpp"
@@ -68,29 +68,12 @@ class Fields {
 
 // The texts of rfc3339().
 std::optional<SystemTime> time_of(const std::string& text) {
-  using namespace std::chrono;
-  int year = 0;
-  unsigned month = 0;
-  unsigned day = 0;
-  int hour = 0;
-  int minute = 0;
-  int second = 0;
-  int length = 0;
-  if (std::sscanf(text.c_str(), "%4d-%2u-%2uT%2d:%2d:%2d%n", &year, &month, &day, &hour, &minute, &second, &length) !=
-      6) {
-    return std::nullopt;
+  SystemTime time;
+  if (text.starts_with("0001-")) {  // stands for a time that is not set, and would overflow in nanoseconds
+    return time;
   }
-  if (year == 1) {  // stands for a time that is not set, and would overflow in nanoseconds
-    return SystemTime();
-  }
-  const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
-  auto time = sys_days(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(0);
-  nanoseconds unit = milliseconds(100);
-  for (auto at = static_cast<std::size_t>(length) + 1; at < text.size() && text[at] >= '0' && text[at] <= '9'; ++at) {
-    time += unit * (text[at] - '0');
-    unit /= 10;
-  }
-  return time_point_cast<SystemTime::duration>(time);
+  std::istringstream input(text);
+  return input >> std::chrono::parse("%FT%TZ", time) ? std::optional(time) : std::nullopt;
 }
 
 // A MySQL set has a colon between source and numbers, a MariaDB position has none.

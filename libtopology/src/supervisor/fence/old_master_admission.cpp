@@ -35,7 +35,7 @@ asio::awaitable<bool> OldMasterWatch::admit(const ServerState& state) {
   const auto topology = context_.discovery.topology();
   operations::Options settings;
   static_cast<recovery::RejoinOptions&>(settings) = options();
-  operations::Request request("rejoin", master_.key, rejoin_request(*topology, master_).destination.value());
+  operations::Request request("rejoin", master_.key, rejoin_request(*topology, master_).destination);
   const auto compared = co_await operations::dry_run(request, topology, settings);
   const bool has_diverged = compared.extra_transactions > 0;
   // Its replicas have left, so its applier would wait for acknowledgements. Ending that wait acknowledges no lost
