@@ -75,6 +75,16 @@ sub replace_block {
   return $text;
 }
 
+# Replaces the block of a table. A caption names its machine only if that differs from the one of the caption above.
+sub replace_table {
+  my ($text, $name, $block) = @_;
+  my $date = qr/^(Version \S+, measured on [\d-]+)/m;
+  my $above = '';
+  $text =~ s/$date(: .*)?\.$/$1 . ($above = $2 \/\/ $above) . '.'/gme;
+  $above = '';
+  return replace_block($text, $name, $block) =~ s/$date(: .*)\.$/$1 . ($2 eq $above ? '' : ($above = $2)) . '.'/gmer;
+}
+
 # ---- Cells -----------------------------------------------------------------------------------------------------------
 
 sub number {
@@ -217,7 +227,7 @@ sub write_table {
   %readme_rows = ();
   my @rows = $tables{$name}->();
   my $caption = caption($name eq 'hosts' ? (stat $hosts_output)[9] : time);
-  write_file($page, replace_block(read_file($page), $name, join("\n", @rows, '', $caption)));
+  write_file($page, replace_table(read_file($page), $name, join("\n", @rows, '', $caption)));
   return if !%readme_rows;
   my $readme = replace_block(read_file("$source/README.md"), 'machine', $caption);
   for my $label (keys %readme_rows) {

@@ -48,6 +48,7 @@ expect_text "$page" '| 1.40 s (2.50) | 1.40 s (2.50) |'
 expect_text "$page" '| Failover of a killed master | 1 | 1.40 s | 20 | 1.40 s | 20 |'
 expect_text "$work/README.md" '| Switchover, longest gap between writes | 70 ms | 70 ms |'
 expect_text "$work/README.md" 'Version 9.8.7, measured on '
+[[ $(grep -c '^Version 9.8.7, .* cores, ' "$page") -le 1 ]] || fail 'the machine is named more than once'
 
 # fleet_program CHANGES: the leader changes so many times.
 fleet_program() {

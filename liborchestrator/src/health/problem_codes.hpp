@@ -19,7 +19,7 @@ namespace problem_code {
 
 inline constexpr ProblemCode read_only_master{
     "read-only-master", "The master is read-only.",
-    "`set-writeable`; see [A read-only master](operations.md#a-read-only-master)."};
+    "`set-writeable`; see [A read-only master](old-masters.md#a-read-only-master)."};
 inline constexpr ProblemCode former_master{"former-master", "An old master is writable.",
                                            "`set-read-only`; see [Two masters](../how-to/outage.md#two-masters)."};
 inline constexpr ProblemCode endpoint_wrong{

@@ -30,12 +30,12 @@ ProblemWords words_of(Kind kind) noexcept {
               "The cluster is paused, its master is downtimed or in maintenance, or all replicas are downtimed.",
               "`resume`, `end-downtime` or `end-maintenance`"};
     case Kind::recent_recovery:
-      return {"recent-recovery", "A recent recovery [blocks the next one](operations.md#how-often).",
+      return {"recent-recovery", "A recent recovery [blocks the next one](failover.md#how-often).",
               "Review it, then `ack-cluster-recoveries`."};
     case Kind::no_replica:
       return {"no-replica", "The master has no replica.", "Attach or discover one."};
     case Kind::no_candidate:
-      return {"no-candidate", "No replica [can be promoted](operations.md#which-replica-is-promoted).",
+      return {"no-candidate", "No replica [can be promoted](failover.md#which-replica-is-promoted).",
               "Correct the problems of the replicas."};
     case Kind::excluded:
       return {"excluded", "A replica cannot be promoted, or the failover would be refused.",
@@ -56,7 +56,7 @@ ProblemWords words_of(Kind kind) noexcept {
     case Kind::semi_sync_replicas:
       return {"semi-sync-replicas",
               "The master has too few or too many semi-sync replicas, or a delayed, filtered or disconnected one.",
-              "`enable-semi-sync-replica` or `disable-semi-sync-replica`; see also [Repairs](operations.md#repairs)."};
+              "`enable-semi-sync-replica` or `disable-semi-sync-replica`; see also [Repairs](repairs.md)."};
     case Kind::semi_sync_timeout:
       return {"semi-sync-timeout", "The semi-sync timeout is shorter than a failover.",
               "Raise it to 10 seconds or more."};
@@ -94,7 +94,7 @@ ProblemWords words_of(Kind kind) noexcept {
       return {"old-master", "This master has already been replaced.", "`rejoin` or `forget`"};
     case Kind::semi_sync_lowered:
       return {"semi-sync-lowered", "A recovery or restart has lowered the semi-sync settings.",
-              "Start the replicas; the settings are [restored](operations.md#semi-sync)."};
+              "Start the replicas; the settings are [restored](repairs.md#semi-sync)."};
     case Kind::events:
       return {"events", "Scheduled events run on a replica, or not on the new master.",
               "`repair` the master; disable them on a replica."};
@@ -128,7 +128,7 @@ ProblemWords words_of(Kind kind) noexcept {
               "Compare the data, then `rebuild` or `ack-errant-transactions`."};
     case Kind::replication_account:
       return {"replication-account",
-              "The master has no [account](operations.md#the-replication-account) with which to follow its successor.",
+              "The master has no [account](old-masters.md#the-replication-account) with which to follow its successor.",
               "Set `ReplicationUser` and `ReplicationPassword`."};
     case Kind::takeover:
       return {"takeover", "A switchover would be refused.", "`switchover --dry-run` gives the reason."};
@@ -139,7 +139,7 @@ ProblemWords words_of(Kind kind) noexcept {
       return {"unstable-filter", "A cluster filter would not match after a failover.",
               "Match the cluster by its alias."};
     case Kind::durability:
-      return {"durability", "Under `wait`, a failover [would have to wait](operations.md#durability).",
+      return {"durability", "Under `wait`, a failover [would have to wait](failover.md#durability).",
               "Bring back the named replica, or restore semi-sync."};
     case Kind::single_failure:
       return {"single-failure",
@@ -147,7 +147,7 @@ ProblemWords words_of(Kind kind) noexcept {
               "Keep one more semi-sync replica than the wait count, each at its own site."};
     case Kind::lost_history:
       return {"lost-history",
-              "A [read-only master](operations.md#a-read-only-master) lacks transactions that it had, or that another "
+              "A [read-only master](old-masters.md#a-read-only-master) lacks transactions that it had, or that another "
               "member has.",
               "Compare the servers; usually `force-master-failover`."};
     case Kind::durability_setting:

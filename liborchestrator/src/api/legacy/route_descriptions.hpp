@@ -109,7 +109,7 @@ inline constexpr auto route_descriptions = [] {
        "Replaces even a healthy master, and returns the TopologyRecovery."},
       {recovery, "make-master", "Recovers the instance's master, with this instance as the candidate."},
       {recovery, "rejoin",
-       "Makes an [old master](operations.md#old-masters) a replica, and returns its source. An error lists any extra "
+       "Makes an [old master](old-masters.md) a replica, and returns its source. An error lists any extra "
        "transactions."},
       {recovery, "ack-recovery ack-all-recoveries", "Acknowledges recoveries, with `?comment=`."},
       {recovery, "audit-recovery",
