@@ -13,9 +13,10 @@ if(PROJECT_IS_TOP_LEVEL AND NOT ORCHESTRATOR_UNITY_BUILD)
   target_compile_options(orchestrator_warnings INTERFACE -Wshadow)  # a name in one file may hide one of another
 endif()
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # The optimizer reports these in Boost's headers: for the frames of Asio's coroutines, and for the virtual calls that
-  # it inlines on a guess of the type.
-  target_compile_options(orchestrator_warnings INTERFACE -Wno-mismatched-new-delete -Wno-array-bounds)
+  # The optimizer reports these wrongly: for the frames of Asio's coroutines, for virtual calls that it inlines on a
+  # guess of the type, and for the inside of std::optional.
+  target_compile_options(orchestrator_warnings INTERFACE
+    -Wno-mismatched-new-delete -Wno-array-bounds -Wno-maybe-uninitialized)
 endif()
 if(ORCHESTRATOR_WARNINGS_AS_ERRORS)
   target_compile_options(orchestrator_warnings INTERFACE -Werror)
