@@ -204,8 +204,8 @@ TEST_CASE("who may not change anything is refused") {
   ApiFixture fixture;
   fixture.authentication.mutations = http::Mutations::refused;
   fixture.settings.mutations = http::Mutations::refused;
-  CHECK(get(fixture, "caller").body ==
-        R"({"user":"","mayChange":false,"mayRead":true,"method":"none","isServerReadOnly":true})");
+  CHECK(get(fixture, "caller").body == R"({"user":"","mayChange":false,"mayRead":true,"mayAdminister":false,)"
+                                       R"("method":"none","isServerReadOnly":true})");
   CHECK(get(fixture, "hooks").status == 403);
   CHECK(send(fixture, "instances/db1.example.com/3306/tag", {.body = R"({"tag":"a"})"}).status == 403);
   CHECK_THAT(send(fixture, begin, {.body = words}).body, Contains("Unauthorized"));

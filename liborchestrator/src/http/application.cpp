@@ -203,6 +203,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
   RequestContext context{
       std::move(request), std::move(match->parameters), identity->user,    identity->may_change, identity->clusters,
       identity->session,  identity->is_anonymous,       identity->may_read};
+  context.may_administer = identity->may_change && identity->role.value_or(UserRole::admin) == UserRole::admin;
   auto response = co_await call(route, std::move(context));
   if (!identity->may_change) {
     hooks_.for_reader(response);

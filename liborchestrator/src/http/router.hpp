@@ -41,6 +41,7 @@ struct RequestContext {
   std::string session{};      // the public token of a valid access-token cookie
   bool is_anonymous = false;  // see Identity
   bool may_read = true;       // likewise
+  bool may_administer = false;
 };
 
 using AsyncHandler = std::function<boost::asio::awaitable<Response>(RequestContext)>;

@@ -86,7 +86,7 @@ asio::awaitable<Reply> retire(const ApiServices& services, RequestContext contex
 }
 
 asio::awaitable<Reply> submit_masters(const ApiServices& services, RequestContext context) {
-  const Call call(services);
+  const Call call(services, context.user);
   const auto only = optional_cluster_index(context.parameters, services.fleet, *call.topology);
   if (!only) {
     co_return Reply::rejected(only.error());
@@ -96,6 +96,8 @@ asio::awaitable<Reply> submit_masters(const ApiServices& services, RequestContex
   if (!submitted.error.empty()) {
     co_return Reply::failure(ControlErrc::failed, submitted.error);
   }
+  const auto subject = *only ? "the master of " + call.topology->cluster(**only).name : "all masters";
+  co_await record_audit(services, audit_line(call, "submit-masters-to-kv-stores", {}, "published " + subject));
   co_return Reply::done("Submitted " + std::to_string(submitted.count) + " masters", pairs_json(submitted.pairs));
 }
 

@@ -159,7 +159,7 @@ std::vector<std::string> required_fields(const CommandRoute& action) {
 
 std::string missing(const CommandRoute& action) {
   const auto names = boost::algorithm::join(required_fields(action), ", ");
-  return names.empty() ? "The body must be a JSON object" : "The body must be a JSON object with the texts " + names;
+  return "The body must be a JSON object" + (names.empty() ? "" : " in which these strings are not empty: " + names);
 }
 
 // An ignored field, such as a misspelled dryRun, would make the action do what the caller did not ask for.

@@ -41,7 +41,7 @@ http::Response caller(const Services& services, const http::RequestContext& cont
   const auto settings = services->settings();
   api::JsonWriter out;
   out.begin_object().key("user").text(context.user).key("mayChange").boolean(context.may_change);
-  out.key("mayRead").boolean(context.may_read);
+  out.key("mayRead").boolean(context.may_read).key("mayAdminister").boolean(context.may_administer);
   out.key("method").text(name_of(settings->authentication));
   out.key("isServerReadOnly").boolean(settings->mutations == http::Mutations::refused);
   return api::json_response(out.end_object().take());

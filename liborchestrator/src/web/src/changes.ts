@@ -17,6 +17,11 @@ export const changes: Record<Topic, Signal<number>> = {
   state: signal(0),
 };
 
+// No event reports a login or its end. '/caller' follows this topic.
+export function reloadCaller(): void {
+  changes.group.value++;
+}
+
 export type Connection = { state: 'connecting' | 'live' } | { state: 'stale'; since: Date };
 export const connection = signal<Connection>({ state: 'connecting' });
 

@@ -32,6 +32,7 @@ const titles: Partial<Record<string, string>> = {
   'global-switch': 'Automatic recovery disabled',
   'read-only-master': 'Read-only master',
   'recent-recovery': 'Automatic failover blocked',
+  'single-failure': 'No spare semi-sync replica',
   'source-channel': 'Outside source not followed',
   'source-broken': 'Replication from outside is broken',
   unconfirmed: 'Master not confirmed after the restore',

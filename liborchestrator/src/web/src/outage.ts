@@ -40,7 +40,8 @@ export function outageOf(recovery: Recovery, steps: Step[], downAt?: number): Ou
   const stopped = detected ?? fenced;
   if (opened === undefined || stopped === undefined) return { milestones, withoutWrites: '' };
   const least = duration(opened - stopped);
-  const most = alive === undefined ? undefined : duration(opened - alive);
+  // The first semi-sync commit also waits for a replica to reconnect, which no step records.
+  const most = alive === undefined || recovery.Certificate?.Rule.SemiSync ? undefined : duration(opened - alive);
   if (isTakeover(recovery) || most === least) return { milestones, withoutWrites: `about ${least}` };
   return { milestones, withoutWrites: most ? `between ${least} and ${most}` : `at least ${least}` };
 }

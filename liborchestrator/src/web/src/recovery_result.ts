@@ -10,13 +10,17 @@ export function resultOf(recovery: Recovery): State {
   if (recovery.RecoveryEndTimestamp === '') return { level: 'notice', text: `${kind} running` };
   if (!recovery.IsSuccessful) return { level: 'critical', text: `${kind} failed` };
   const { AllErrors: errors, LostReplicas: lost, Certificate: certificate } = recovery;
+  const isBounded = certificate?.Verdict === 'BOUNDED';
+  const hasLoss = isBounded && Boolean(certificate.Missing);
   const reservations = [
     errors?.length && count(errors.length, 'error'),
     lost.length && `${count(lost.length, 'replica')} lost`,
+    isBounded && (hasLoss ? 'transactions lost' : 'last commits may be lost'),
     certificate?.ProvisionalUntil && 'verdict provisional',
     certificate?.Verdict === 'UNKNOWN' && 'data loss unknown',
   ].filter(Boolean);
-  return { level: reservations.length > 0 ? 'warning' : 'ok', text: [isTakeover(recovery) ? 'switched over' : 'recovered', ...reservations].join(', ') };
+  const level = reservations.length > 0 ? 'warning' : 'ok';
+  return { level: hasLoss ? 'critical' : level, text: [isTakeover(recovery) ? 'switched over' : 'recovered', ...reservations].join(', ') };
 }
 
 // Earlier releases recorded an operator's order only in the evidence.

@@ -1,5 +1,6 @@
 // Asks the routes that openapi.json describes.
 import type { ActionPath, Answer, ReadPath, Values } from './api_types.ts';
+import { reloadCaller } from './changes.ts';
 import { urlPrefix } from './navigation.ts';
 
 export function urlOf(path: ReadPath | ActionPath, values: Values = {}): string {
@@ -15,6 +16,7 @@ async function exchange(url: string, request: RequestInit, withoutAnswer: string
   const response = await fetch(url, request).catch(() => Promise.reject(new Error(withoutAnswer)));
   const answer: unknown = await response.json().catch(() => null);
   if (response.ok && answer !== null) return answer;
+  if (request.method === 'POST' && [401, 403].includes(response.status)) reloadCaller();
   const isProblem = answer !== null && typeof answer === 'object' && 'title' in answer;
   throw new Error(isProblem ? String(answer.title) : `The server answered with status ${response.status}`);
 }

@@ -42,9 +42,9 @@ function NewMember({ members }: { members: Member[] }) {
 function Changes({ members }: { members: Member[] }) {
   const others = members.filter((member) => member.role !== 'leader');
   return (
-    <Permitted>
+    <Permitted needsAdmin>
       {others.filter(isVoter).map(({ name }) => (
-        <FoldedAction key={`lead ${name}`} title={`Transfer leadership to ${name}`} effect="It goes on with any recovery that runs." path="/group/members/{node}/lead" values={{ node: name }} label="Transfer" />
+        <FoldedAction key={`lead ${name}`} title={`Transfer leadership to ${name}`} effect="It goes on with any recovery that runs." path="/group/members/{node}/lead" values={{ node: name }} label="Transfer" success={`${name} has been asked to lead`} />
       ))}
       {others.map((member) => (
         <FoldedAction

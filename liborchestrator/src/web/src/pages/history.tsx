@@ -1,5 +1,5 @@
 // The changes of a cluster, and the cluster at two moments side by side.
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { TopologyEvent } from '../api_types.ts';
 import { Empty, Heading, Loaded } from '../parts/page_parts.tsx';
 import { Table } from '../parts/table.tsx';
@@ -68,6 +68,11 @@ function Events({ events, onCompare }: { events: TopologyEvent[]; onCompare: (mo
 
 function Comparison({ events }: { events: TopologyEvent[] }) {
   const [chosen, setChosen] = useState({ from: '', to: '' });
+  const trees = useRef<HTMLDivElement>(null);
+  const compare = (moments: typeof chosen) => {
+    setChosen(moments);
+    trees.current?.scrollIntoView({ block: 'nearest' });
+  };
   const moments = momentsOf(events);
   const latest = moments.at(-1);
   if (latest === undefined) return <Empty>Nothing is recorded yet. During an upgrade, recording starts when all nodes run the new version.</Empty>;
@@ -79,8 +84,8 @@ function Comparison({ events }: { events: TopologyEvent[] }) {
   const changed = new Set(found.map(({ name }) => name));
   return (
     <>
-      <Events events={events} onCompare={setChosen} />
-      <div class="side-by-side">
+      <Events events={events} onCompare={compare} />
+      <div ref={trees} class="side-by-side">
         <Side title="From" moments={moments} moment={from} members={before} changed={changed} onChoose={(moment) => setChosen({ ...chosen, from: moment })} />
         <Side title="To" moments={moments} moment={to} members={after} changed={changed} onChoose={(moment) => setChosen({ from, to: moment === latest ? '' : moment })} />
       </div>

@@ -1,14 +1,9 @@
 // Who the server takes the viewer for, what they may do, and how they get to do more.
 import type { Caller } from '../api_types.ts';
-import { changes } from '../changes.ts';
+import { reloadCaller } from '../changes.ts';
 import { ActionForm } from '../parts/action_form.tsx';
 import { Heading, Loaded, Tag } from '../parts/page_parts.tsx';
 import { useResource } from '../resource.ts';
-
-// No event tells of a cookie; this is the topic that '/caller' follows.
-function reloadCaller(): void {
-  changes.group.value++;
-}
 
 function TokenLogin({ onDone }: { onDone: () => void }) {
   return (
@@ -35,7 +30,7 @@ function LoginOptions({ caller }: { caller: Caller }) {
       if (caller.method === 'local' && caller.mayChange && !caller.user) return <p>Your browser runs on the server's host, as root or as the server's user.</p>;
       return caller.mayChange || caller.user ? <ActionForm path="/logout" label="Log out" onDone={reloadCaller} /> : <TokenLogin onDone={reloadCaller} />;
     case 'proxy':
-      return <p>The proxy in front of this server logs you in. Those in <code>PowerAuthUsers</code> or <code>PowerAuthGroups</code> may act.</p>;
+      return <p>The proxy in front of this server logs you in. The server's configuration decides which users and groups may act.</p>;
     case 'basic':
     case 'multi':
       if (caller.mayChange) return <p>Your browser keeps the password until it is closed.</p>;

@@ -40,7 +40,7 @@ export function StatusPage() {
             </header>
             <Permitted>
               {state === 'enabled' ? (
-                <FoldedAction title="Disable them" effect="No dead master is replaced, and no old master is kept read-only." path="/automation/disable" label="Disable" confirm="all clusters" />
+                <FoldedAction title="Disable them" effect="No dead master is replaced. Old masters stay read-only." path="/automation/disable" label="Disable" confirm="all clusters" />
               ) : (
                 <ActionForm path="/automation/enable" label="Enable them" />
               )}

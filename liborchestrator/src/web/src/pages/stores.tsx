@@ -27,7 +27,7 @@ function StoreSection({ store }: { store: Store }) {
           }}
         />
       )}
-      {store.LastError && (
+      {store.LastError && (store.Error || store.Clusters.some((row) => !row.IsInStep)) && (
         <p class="quiet">
           Last error, <Time at={store.LastErrorTimestamp} />: {store.LastError}
         </p>
@@ -53,7 +53,7 @@ export function StoresPage() {
                 <StoreSection key={store.Store} store={store} />
               ))}
               <Permitted>
-                <ActionForm path="/stores/publish" label="Publish all masters now" />
+                <ActionForm path="/stores/publish" label="Publish all masters now" success="All masters are published" />
               </Permitted>
             </>
           )

@@ -12,14 +12,16 @@ export const CallerContext = createContext<Caller | undefined>(undefined);
 
 export const useMayChange = (): boolean => useContext(CallerContext)?.mayChange ?? false;
 
+export const useMayAdminister = (): boolean => useContext(CallerContext)?.mayAdminister ?? false;
+
 // Shows actions to those who may act, and to others why they may not.
-export function Permitted({ children }: { children: ComponentChildren }) {
+export function Permitted({ needsAdmin = false, children }: { needsAdmin?: boolean; children: ComponentChildren }) {
   const caller = useContext(CallerContext);
   if (!caller) return null;
-  if (caller.mayChange) return <>{children}</>;
+  if (needsAdmin ? caller.mayAdminister : caller.mayChange) return <>{children}</>;
   return (
     <p class="quiet">
-      You{caller.user && ` (${caller.user})`} have read-only access. <a href="login">How to log in</a>
+      You{caller.user && ` (${caller.user})`} {caller.mayChange ? 'need the role admin for this' : 'have read-only access'}. <a href="login">How to log in</a>
     </p>
   );
 }
@@ -53,6 +55,7 @@ type Target = { path: ActionPath } | { perform: (fields: Record<string, string>)
 type Props = Target & {
   values?: Values;
   label: string; // of the button
+  success?: string; // in place of the server's message
   confirm?: string; // the name of what a destructive action acts on, which must be typed
   isDisabled?: boolean;
   bodyOf?: (fields: Record<string, string>) => object; // by default the fields themselves
@@ -60,7 +63,7 @@ type Props = Target & {
   children?: ComponentChildren; // fields, whose names are the server's
 };
 
-export function ActionForm({ values = {}, label, confirm, isDisabled = false, bodyOf, onDone, children, ...target }: Props) {
+export function ActionForm({ values = {}, label, success, confirm, isDisabled = false, bodyOf, onDone, children, ...target }: Props) {
   const [state, setState] = useState({ isBusy: false, error: '' });
   const [typed, setTyped] = useState('');
   const isConfirmed = !isDisabled && (confirm === undefined || typed.trim() === confirm);
@@ -75,7 +78,7 @@ export function ActionForm({ values = {}, label, confirm, isDisabled = false, bo
       form.reset();
       form.closest('dialog')?.close();
       onDone?.(fields);
-      outcome.value = message;
+      outcome.value = success ?? message;
     } catch (error) {
       setState({ isBusy: false, error: messageOf(error) });
     }
@@ -121,7 +124,7 @@ export function Field({ name, label, initial = '', isOptional = false }: { name:
   return (
     <label>
       {label}
-      <input name={name} required={!isOptional} defaultValue={initial} />
+      <input name={name} required={!isOptional} pattern={isOptional ? undefined : String.raw`.*\S.*`} defaultValue={initial} />
     </label>
   );
 }

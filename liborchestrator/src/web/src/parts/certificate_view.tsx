@@ -8,7 +8,7 @@ import { Table } from './table.tsx';
 const unknown = { level: 'warning', text: 'It is not known whether transactions were lost.' } as const;
 const verdicts: Partial<Record<string, { level: Level; text: string }>> = {
   LOSSLESS: { level: 'ok', text: 'No acknowledged transaction was lost.' },
-  BOUNDED: { level: 'notice', text: '' },
+  BOUNDED: { level: 'warning', text: '' },
 };
 
 export function LossVerdict({ certificate }: { certificate: Certificate | undefined }) {
@@ -24,13 +24,16 @@ function Replicas({ certificate }: { certificate: Certificate }) {
       keyOf={(replica) => nameOf(replica.Key)}
       columns={{
         Replica: (replica) => <span class="host">{nameOf(replica.Key)}</span>,
-        Frozen: (replica) => (replica.IsFrozen ? 'yes' : 'no'),
-        Acknowledged: (replica) => (replica.Acknowledged ? 'yes' : 'no'),
-        'Had received': (replica) => <span class="host">{replica.Received || 'nothing'}</span>,
+        'Receiver stopped': (replica) => (replica.IsFrozen ? 'yes' : 'no'),
+        'Semi-sync': (replica) => (replica.Acknowledged ? 'yes' : 'no'),
+        'Had received': (replica) => <span class="host">{replica.Received || (replica.IsFrozen ? 'nothing' : 'unknown')}</span>,
       }}
     />
   );
 }
+
+// The usual values for "never" are 2^32 - 1 milliseconds and above.
+const limitOf = (milliseconds: number): string => (milliseconds >= 2 ** 32 - 1 ? 'without a timeout' : `for at most ${duration(milliseconds)}`);
 
 export function CertificateView({ certificate }: { certificate: Certificate }) {
   const { Verdict: verdict, Rule: rule } = certificate;
@@ -55,7 +58,7 @@ export function CertificateView({ certificate }: { certificate: Certificate }) {
       )}
       <p class="quiet">
         {rule.SemiSync
-          ? `The master waited for ${count(rule.WaitForReplicaCount, 'acknowledgement')} (${rule.WaitPoint}) for at most ${duration(rule.TimeoutMilliseconds)}.`
+          ? `The master waited for ${count(rule.WaitForReplicaCount, 'acknowledgement')} (${rule.WaitPoint}) ${limitOf(rule.TimeoutMilliseconds)}.`
           : 'The master waited for no acknowledgements.'}
       </p>
       <Replicas certificate={certificate} />

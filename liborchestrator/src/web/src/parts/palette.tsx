@@ -5,6 +5,7 @@ import { useResource } from '../resource.ts';
 import { sections } from '../sections.ts';
 import { isPaletteOpen } from '../shortcuts.ts';
 import { clusterAddress, clusterTitle, instanceAddress, nameOf } from '../text.ts';
+import { useMayAdminister, useMayChange } from './action_form.tsx';
 
 interface Entry {
   title: string;
@@ -18,11 +19,13 @@ const fixed: Entry[] = [
   { title: 'Wallboard', address: 'wall', kind: 'page' },
   { title: 'Help and keys', address: 'about', kind: 'page' },
   { title: 'Log in or out', address: 'login', kind: 'action' },
+];
+const forOperators: Entry[] = [
   { title: 'Discover a server', address: 'discover', kind: 'action' },
   { title: 'Disable or enable automatic recoveries', address: 'status', kind: 'action' },
-  { title: 'Transfer leadership', address: 'group', kind: 'action' },
   { title: 'Publish all masters', address: 'stores', kind: 'action' },
 ];
+const forAdministrators: Entry[] = [{ title: 'Transfer leadership', address: 'group', kind: 'action' }];
 
 function useEntries(text: string): Entry[] {
   const clusters = useResource('/clusters').value ?? [];
@@ -30,6 +33,8 @@ function useEntries(text: string): Entry[] {
   const instances = useResource('/instances', text.length > 1 ? { s: text } : null).value ?? [];
   const all = [
     ...fixed,
+    ...(useMayChange() ? forOperators : []),
+    ...(useMayAdminister() ? forAdministrators : []),
     ...clusters.map((cluster) => ({ title: clusterTitle(cluster), kind: 'cluster', address: clusterAddress(cluster) })),
     ...instances.map(({ Key: key }) => ({ title: nameOf(key), kind: 'instance', address: instanceAddress(key) })),
     ...annotations.flatMap(({ key, tags }) => tags.map((tag) => ({ title: `${tag} on ${nameOf(key)}`, kind: 'tag', address: instanceAddress(key) }))),

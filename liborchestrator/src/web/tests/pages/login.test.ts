@@ -61,10 +61,10 @@ test('with a token one logs in, forces a failover, lets the old master rejoin, p
 
   await page.goto(orchestrator.url('/web/stores'));
   await page.getByRole('button', { name: 'Publish all masters now' }).press('Enter');
-  await page.getByText(/Submitted \d+ masters/).waitFor();
+  await page.getByText('All masters are published').waitFor();
 
   await page.keyboard.type('ga');
-  for (const what of ['force-master-failover', 'rejoin']) await page.getByRole('row').filter({ hasText: `bob${what}` }).waitFor();
+  for (const what of ['force-master-failover', 'rejoin', 'submit-masters-to-kv-stores']) await page.getByRole('row').filter({ hasText: `bob${what}` }).waitFor();
   await page.getByRole('link', { name: 'bob' }).click();
   await page.getByRole('button', { name: 'Log out' }).click();
   await page.getByRole('link', { name: 'Read-only' }).waitFor();
@@ -95,5 +95,29 @@ test('by default, a browser behind a proxy sees only the login until it has a to
   await page.keyboard.press('Enter');
   await page.getByRole('link', { name: 'Read-only' }).waitFor();
   await page.getByText('Live', { exact: true }).waitFor();
+  await page.close();
+}, 120_000);
+
+test('an operator is not offered the group, and is led to the login when the token has ended', async () => {
+  await orchestrator.start(sandbox, {});
+  const made = await fetch(orchestrator.url('/api/create-api-token?name=oda&role=operator'));
+  const { Details: token } = (await made.json()) as { Details: string };
+  const page = await browser.newPage({ extraHTTPHeaders: { 'X-Forwarded-For': '192.0.2.1' } });
+  await page.goto(orchestrator.url('/web/stores'));
+  await page.getByLabel('Access token').fill(token);
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'Go to' }).click();
+  await page.getByRole('combobox').fill('Publish all');
+  await page.getByRole('option', { name: 'Publish all masters' }).waitFor();
+  await page.getByRole('combobox').fill('Transfer');
+  await page.getByText('Nothing has such a name.').waitFor();
+  await page.keyboard.press('Escape');
+
+  const publish = page.getByRole('button', { name: 'Publish all masters now' });
+  await publish.waitFor();
+  expect((await fetch(orchestrator.url('/api/revoke-api-token?name=oda'))).status).toBe(200);
+  // The page may have noticed already.
+  await publish.evaluateAll((buttons) => buttons.forEach((button) => (button as HTMLElement).click()));
+  await page.getByLabel('Access token').waitFor();
   await page.close();
 }, 120_000);

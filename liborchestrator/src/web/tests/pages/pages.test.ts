@@ -186,6 +186,7 @@ test('a dead master is seen, and its recovery until the certificate', async () =
   await page.getByRole('cell', { name: /BOUNDED|UNKNOWN/ }).waitFor();
   await page.getByRole('row', { name: /recovered/ }).getByRole('link').first().click();
   await page.getByRole('definition').getByText(/BOUNDED|UNKNOWN/).waitFor();
+  await page.locator('.tag').getByText(/^recovered, .*(lost|loss unknown)/).waitFor();
   await page.getByText(/blocks the next automatic one until \d{4}-/).waitFor();
   await page.getByRole('heading', { name: 'What was lost' }).waitFor();
   await page.getByText(/^Time without writes: \D+\d/).waitFor();

@@ -7,8 +7,8 @@ const began = 100_000;
 const time = (offset: number): string => new Date(began + offset).toISOString();
 const step = (from: number, to: number, text: string): Step => ({ id: 0, at: time(from), name: '', phase: 'done', message: `${text} (after ${to} ms)` });
 
-function recovery(entry: object, survived?: number): Recovery {
-  const Certificate = { SurvivedBefore: survived === undefined ? null : time(survived) };
+function recovery(entry: object, survived?: number, SemiSync = false): Recovery {
+  const Certificate = { SurvivedBefore: survived === undefined ? null : time(survived), Rule: { SemiSync } };
   return { AnalysisEntry: { AnalyzedInstanceKey: keyOf('db1'), Analysis: 'DeadMaster', ...entry }, SuccessorKey: keyOf('db2'), Certificate } as Recovery;
 }
 
@@ -18,6 +18,7 @@ const fenced = [...promoted, step(5, 20, 'fence: db1:3306: waiting for a lock'),
 
 test.each<[string, Parameters<typeof outageOf>, string]>([
   ['a dead master', [recovery({}, -200), promoted], 'between 100 ms and 300 ms'],
+  ['a dead semi-sync master', [recovery({}, -200, true), promoted], 'at least 100 ms'],
   ['a held recovery', [recovery({}, -60_200), promoted, began - 60_000], 'about 1 min'],
   ['no ping', [recovery({}), promoted], 'at least 100 ms'],
   ['a verdict that rests on no ping', [recovery({}, 20), promoted], 'at least 100 ms'],

@@ -12,3 +12,12 @@ test.each([
   const recovery = { AnalysisEntry: { Analysis: 'DeadMaster', ...entry }, RecoveryEndTimestamp: 'then', IsSuccessful: true, LostReplicas: [] } as unknown as Recovery;
   expect([causeOf(recovery), requesterOf(recovery), resultOf(recovery).text]).toEqual(expected);
 });
+
+test.each([
+  [{ Verdict: 'LOSSLESS', Missing: '0-1-9' }, { level: 'ok', text: 'recovered' }],
+  [{ Verdict: 'BOUNDED', Missing: '' }, { level: 'warning', text: 'recovered, last commits may be lost' }],
+  [{ Verdict: 'BOUNDED', Missing: '0-1-9' }, { level: 'critical', text: 'recovered, transactions lost' }],
+])('the result with the verdict %o', (Certificate, expected) => {
+  const recovery = { AnalysisEntry: {}, RecoveryEndTimestamp: 'then', IsSuccessful: true, LostReplicas: [], Certificate } as unknown as Recovery;
+  expect(resultOf(recovery)).toEqual(expected);
+});
