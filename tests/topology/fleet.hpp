@@ -152,8 +152,8 @@ inline const topology::Node& node(const topology::Topology& topology, const std:
   return topology.node(topology.find(key(name)).value());
 }
 
-inline const topology::Cluster& cluster(const topology::Topology& topology, const std::string& name) {
-  return topology.cluster_of(node(topology, name));
+inline const topology::Cluster& cluster(const topology::Topology& topology, std::string_view name) {
+  return topology.cluster_of(node(topology, std::string(name)));
 }
 
 }  // namespace topology_test

@@ -2,6 +2,7 @@
 #include "operations/checks.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "engine/write_terms.hpp"
@@ -35,9 +36,23 @@ safety::Objections objections_to_candidate(Operation& operation, const Server& r
   return found;
 }
 
-recovery::Rank rank_of(Operation& operation, const Server& server, const Server& master, SourceRole role,
-                       const std::vector<Server*>& replicas) {
-  using recovery::Standing;
+// The rank of a candidate without a comparison to the other replicas, which can only lower it.
+recovery::Rank own_rank(Operation& operation, const Server& server, const Server& master, SourceRole role) {
+  const auto contender = described(operation, server);
+  recovery::AssessedCandidate candidate;
+  candidate.contender = &contender;
+  candidate.backlog = recovery::count_missing(server.state.received, server.state.executed);
+  if (!objections_to_candidate(operation, server, master, role, {}).empty()) {
+    candidate.assessment.standing = recovery::Standing::last_resort;
+  } else if (!contender.second_choice.empty() || !server.state.log_replica_updates) {
+    candidate.assessment.standing = recovery::Standing::second_choice;
+  }
+  const recovery::LostMaster replaced{master.key(), master.instance, {}};
+  return recovery::Ranking(replaced, operation.options.choice, candidate.has).rank(candidate);
+}
+
+void compare_with_replicas(Operation& operation, const Server& server, const std::vector<Server*>& replicas,
+                           const Server& master, SourceRole role, recovery::Rank& rank) {
   const auto cannot_follow = [&](const Server* other) {
     const auto* const channel =
         other == &server || !other->is_read() ? nullptr : channel_from(operation, *other, master);
@@ -46,21 +61,12 @@ recovery::Rank rank_of(Operation& operation, const Server& server, const Server&
                                  {channel->name, role, channel->uses_gtid() && server.state.log_replica_updates})
                 .empty();
   };
-  const auto contender = described(operation, server);
-  recovery::AssessedCandidate candidate;
-  candidate.contender = &contender;
-  candidate.backlog = recovery::count_missing(server.state.received, server.state.executed);
-  candidate.lost_followers = static_cast<std::size_t>(std::ranges::count_if(replicas, cannot_follow));
-  if (!objections_to_candidate(operation, server, master, role, {}).empty() ||
-      (master.is_read() && !errant_in(operation, server, master).empty())) {
-    candidate.assessment.standing = Standing::last_resort;
-  } else if (2 * candidate.lost_followers >= replicas.size()) {
-    candidate.assessment.standing = Standing::unfollowable;
-  } else if (!contender.second_choice.empty() || !server.state.log_replica_updates) {
-    candidate.assessment.standing = Standing::second_choice;
+  rank.lost_followers = static_cast<std::size_t>(std::ranges::count_if(replicas, cannot_follow));
+  if (master.is_read() && !errant_in(operation, server, master).empty()) {
+    rank.standing = recovery::Standing::last_resort;
+  } else if (2 * rank.lost_followers >= replicas.size()) {
+    rank.standing = std::max(rank.standing, recovery::Standing::unfollowable);
   }
-  const recovery::LostMaster replaced{master.key(), master.instance, {}};
-  return recovery::Ranking(replaced, operation.options.choice, candidate.has).rank(candidate);
 }
 
 }  // namespace
@@ -120,8 +126,8 @@ Result<void> check_candidate(Operation& operation, const Server& replica, const 
   return enforce(objections_to_candidate(operation, replica, master, role, errant), operation.request.overrides());
 }
 
-Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::vector<Server*>& replicas,
-                                             const Server& master, SourceRole role) {
+Result<std::vector<Server*>> eligible_candidates(Operation& operation, const std::vector<Server*>& replicas,
+                                                 const Server& master, SourceRole role) {
   std::vector<Server*> eligible;
   std::vector<std::string> reasons;
   auto error = refusal("it has none");
@@ -137,19 +143,38 @@ Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::ve
   if (eligible.empty()) {
     return explained(error, "no replica of {} can take its place", master.key());
   }
-  const auto rank = [&](const Server* server) {
-    const auto& received = channel_from(operation, *server, master)->read_coordinates;
-    const auto ahead = std::ranges::count_if(eligible, [&](const Server* other) {
-      return !master.is_read() && channel_from(operation, *other, master)->read_coordinates > received;
-    });
-    return std::pair(ahead, rank_of(operation, *server, master, role, replicas));
-  };
-  std::map<decltype(rank(nullptr)), Server*> ranked;
-  for (auto* server : eligible) {
-    ranked.emplace(rank(server), server);
-  }
-  std::ranges::transform(ranked, eligible.begin(), [](const auto& each) { return each.second; });
   return eligible;
+}
+
+// Comparing each candidate with each replica takes too long in a wide cluster. A candidate is therefore compared only
+// when its own rank has put it first, and is yielded when it is first again.
+std::generator<Server*> best_first(Operation& operation, const std::vector<Server*>& candidates,
+                                   const std::vector<Server*>& replicas, const Server& master, SourceRole role) {
+  const auto has_received_more = [&](const Server* one, const Server* other) {
+    const auto* const first = channel_from(operation, *one, master);
+    const auto* const second = channel_from(operation, *other, master);
+    return first != nullptr && second != nullptr && first->read_coordinates > second->read_coordinates;
+  };
+  struct Waiting {
+    Server* server = nullptr;
+    bool is_compared = false;
+  };
+  std::map<std::pair<std::ptrdiff_t, recovery::Rank>, Waiting> queue;
+  for (auto* server : candidates) {
+    const auto ahead = std::ranges::count_if(
+        candidates, [&](const Server* other) { return !master.is_read() && has_received_more(other, server); });
+    queue.emplace(std::pair(ahead, own_rank(operation, *server, master, role)), Waiting{server});
+  }
+  while (!queue.empty()) {
+    auto first = queue.extract(queue.begin());
+    auto& [server, is_compared] = first.mapped();
+    if (std::exchange(is_compared, true) || queue.empty()) {
+      co_yield server;
+    } else {
+      compare_with_replicas(operation, *server, replicas, master, role, first.key().second);
+      queue.insert(std::move(first));
+    }
+  }
 }
 
 Result<void> check_trusted_master(const Operation& operation, const Server& master) {

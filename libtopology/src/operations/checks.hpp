@@ -1,6 +1,8 @@
 // What operations ask of servers that have been read, before they change any.
 #pragma once
 
+#include <generator>
+
 #include "engine/guards.hpp"
 #include "topology/recovery/choice.hpp"
 
@@ -16,10 +18,15 @@ namespace topology::operations {
 // Whether the replica may be given its siblings or become the master. `errant`: see safety::may_succeed().
 [[nodiscard]] Result<void> check_candidate(Operation& operation, const Server& replica, const Server& master,
                                            SourceRole role, const std::string& errant = {});
-// The replicas that may, the best first; of a master that does not answer, that is the one that has received most. An
-// error when there is none.
-[[nodiscard]] Result<std::vector<Server*>> rank_candidates(Operation& operation, const std::vector<Server*>& replicas,
-                                                           const Server& master, SourceRole role);
+// The replicas that may. An error when there is none.
+[[nodiscard]] Result<std::vector<Server*>> eligible_candidates(Operation& operation,
+                                                               const std::vector<Server*>& replicas,
+                                                               const Server& master, SourceRole role);
+// Yields the candidates in the order of their ranks. If the master does not answer, the best is the one that has
+// received most. The arguments must outlive the result.
+[[nodiscard]] std::generator<Server*> best_first(Operation& operation, const std::vector<Server*>& candidates,
+                                                 const std::vector<Server*>& replicas, const Server& master,
+                                                 SourceRole role);
 
 // A server that returns to its cluster may have the last copy of rows that a master in doubt lacks.
 [[nodiscard]] Result<void> check_trusted_master(const Operation& operation, const Server& master);

@@ -163,12 +163,12 @@ Done regroup(Operation& operation, Server& master) {
   if (master.is_read()) {  // after its replicas, so that none seems to have more
     [[maybe_unused]] const auto read = co_await master.read();
   }
-  const auto candidates = rank_candidates(operation, replicas, master, SourceRole::as_it_is);
+  const auto candidates = eligible_candidates(operation, replicas, master, SourceRole::as_it_is);
   if (!candidates) {
     co_return candidates.error();
   }
   auto done = Result<void>();
-  for (auto* candidate : *candidates) {
+  for (auto* candidate : best_first(operation, *candidates, replicas, master, SourceRole::as_it_is)) {
     report.successor = candidate->key();
     if (operation.row->kind == Kind::regroup) {
       done = co_await move_below(operation, replicas, *candidate, &master);

@@ -41,7 +41,7 @@ Result<std::vector<Server*>> find_candidates(Operation& operation, const Server&
     if (const auto& selects = operation.request.selects) {
       std::erase_if(candidates, [&](const Server* each) { return !selects(each->key()); });
     }
-    return rank_candidates(operation, candidates, master, SourceRole::future_master);
+    return eligible_candidates(operation, candidates, master, SourceRole::future_master);
   }
   auto& candidate = operation.server(*named);
   if (&candidate == &master || (candidate.is_read() && candidate.state.server_id == master.state.server_id)) {
@@ -459,7 +459,7 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   if (!done) {
     co_return done.error();
   }
-  for (auto* candidate : *candidates) {
+  for (auto* candidate : best_first(operation, *candidates, replicas, master, SourceRole::future_master)) {
     auto setup = co_await plan_takeover(operation, master, *candidate, replicas);
     if (setup || setup.error().code != Errc::unsupported) {
       co_return setup;

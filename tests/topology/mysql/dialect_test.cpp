@@ -35,7 +35,8 @@ TEST_CASE("each version gets the words it knows") {
   };
   for (const auto& [version, channels, position, replicas] : cases) {
     INFO(version);
-    const auto& dialect = dialect_for(parse_server_version(version, ""));
+    const auto parsed = parse_server_version(version, "");
+    const auto& dialect = dialect_for(parsed);
     CHECK(statement_of(Part::channels, dialect) == channels);
     CHECK(statement_of(Part::binlog_position, dialect) == position);
     CHECK(statement_of(Part::replicas, dialect) == replicas);
@@ -54,7 +55,8 @@ TEST_CASE("group members and stored credentials are asked only where there are s
 }
 
 TEST_CASE("a MaxScale binlog server is asked for nothing but replication, one statement at a time") {
-  const auto& dialect = dialect_for(parse_server_version("2.0.5-maxscale", ""));
+  const auto version = parse_server_version("2.0.5-maxscale", "");
+  const auto& dialect = dialect_for(version);
   CHECK(dialect.sending == Sending::one_by_one);
   CHECK(dialect_for(parse_server_version("10.11.6-MariaDB", "")).sending == Sending::together);
   CHECK(statement_of(Part::channels, dialect) == "SHOW SLAVE STATUS");
