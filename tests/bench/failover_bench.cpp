@@ -40,7 +40,7 @@ Options parse(int argc, char* argv[]) {
     } else if (word == "--mysql") {
       options.flavours.push_back(sandbox::Flavour::mysql);
     } else if (word == "--runs" && at + 1 < argc) {
-      options.runs = std::max(1, std::atoi(argv[++at]));
+      options.runs = std::max(1, std::stoi(argv[++at]));
     } else if (word == "--freeze") {
       options.plan.loss = Loss::frozen;
     } else if (word == "--drop") {

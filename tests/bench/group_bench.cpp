@@ -146,7 +146,7 @@ void print_backup_and_restore(std::size_t megabytes) {
 
 int main(int argc, char* argv[]) {
   const std::size_t servers = argc > 1 ? std::strtoul(argv[1], nullptr, 10) : 40;
-  const int rounds = argc > 2 ? std::atoi(argv[2]) : 20;
+  const int rounds = argc > 2 ? std::stoi(argv[2]) : 20;
   const std::size_t megabytes = argc > 3 ? std::strtoul(argv[3], nullptr, 10) : 100;
   try {
     auto layout = sandbox::two_tiers(servers);

@@ -1,4 +1,6 @@
 // Tests of moving from the Go program: its SQLite file, its MySQL schema, and its cron jobs while no server runs.
+#include <cstdint>
+// SQLiteCpp 3.2 needs that header, and does not include it.
 #include <SQLiteCpp/Database.h>
 
 #include <array>

@@ -10,6 +10,7 @@
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <ranges>
 #include <unordered_map>
 #include <utility>
 
@@ -120,7 +121,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
   void close_all(Connection::Occupation occupation) {
     const auto held = connections_;  // closing may end a connection
-    for (const auto& [pointer, connection] : held) {
+    for (const auto& connection : held | std::views::values) {
       if (connection->occupation() == occupation) {
         connection->close();
       }
@@ -135,7 +136,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
   void close_all() {
     const auto held = connections_;  // closing may end a connection
-    for (const auto& [pointer, connection] : held) {
+    for (const auto& connection : held | std::views::values) {
       connection->close();
       connection->cancellation().emit(asio::cancellation_type::terminal);
     }

@@ -151,8 +151,8 @@ std::vector<InstanceKey> Proxy::wanted_readers(const std::string& alias, std::ve
 
 Proxy::Done Proxy::set_writer(std::string alias, InstanceKey master, std::uint64_t epoch, Deadline deadline) {
   const auto groups = hostgroups_of(alias);
-  const auto conflict = kvstore::make_error(
-      kvstore::Errc::conflict, fmt::format("{}: another writer has changed hostgroup {}", name_, groups.writer));
+  auto conflict = kvstore::make_error(kvstore::Errc::conflict,
+                                      fmt::format("{}: another writer has changed hostgroup {}", name_, groups.writer));
   Admin::Plan plan = [&](const Tables& tables) -> kvstore::Result<Statements> {
     if (groups.writer < 0 || epoch_of(tables, groups.writer) > epoch) {
       return conflict;

@@ -7,6 +7,8 @@
 // table as the leader's. "Copying the bytes" is the least that any way of provisioning must do: as many bytes as the
 // backend's database file has go from a file (which is in the page cache) over a loopback connection without TLS to
 // another file, which ends with fdatasync (byte_copy.hpp). Rounds of both take turns, once the group is at rest.
+#include <cstdint>
+// SQLiteCpp 3.2 needs that header, and does not include it.
 #include <SQLiteCpp/Database.h>
 #include <SQLiteCpp/Statement.h>
 #include <unistd.h>
@@ -143,7 +145,7 @@ void run(std::size_t size, int rounds) {
 
 int main(int argc, char* argv[]) {
   const std::size_t size = argc > 1 ? std::strtoul(argv[1], nullptr, 10) : 100;
-  const int rounds = argc > 2 ? std::atoi(argv[2]) : 5;
+  const int rounds = argc > 2 ? std::stoi(argv[2]) : 5;
   try {
     run(size, rounds);
   } catch (const std::exception& error) {

@@ -269,7 +269,7 @@ TEST_CASE("a node that joins has a large state of many chunks as it is") {
     std::string item(300'000, ' ');
     for (char& byte : item) byte = static_cast<char>((x = x * 6364136223846793005U + 1442695040888963407U) >> 56U);
     all.push_back(item);
-    REQUIRE(group.propose("a", std::move(item)));
+    REQUIRE(group.propose("a", item));
   }
   REQUIRE(group.start("d"));
   REQUIRE(group.join("d", "a"));
@@ -366,7 +366,7 @@ TEST_CASE("commands that are given while leadership is handed over wait for the 
   };
   bool handed_over = false;
   boost::asio::co_spawn(group.life(leader).runtime.executor(), group.node(leader).transfer(target, group.in(10s)),
-                        [&](std::exception_ptr, Result<void> done) { handed_over = done.has_value(); });
+                        [&](std::exception_ptr, const Result<void>& done) { handed_over = done.has_value(); });
   for (const char* text : {"1", "2", "3"}) give(leader, text);
   give(group.followers().front(), "4");
   REQUIRE(group.wait([&] { return handed_over && given.size() == 4; }));

@@ -1,4 +1,6 @@
 // Files that cannot be used, and disks that fill up: clear errors, nothing lost, usable again.
+#include <cstdint>
+// SQLiteCpp 3.2 needs that header, and does not include it.
 #include <SQLiteCpp/Database.h>
 #include <sched.h>
 #include <sys/mount.h>

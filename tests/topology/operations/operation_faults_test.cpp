@@ -45,7 +45,7 @@ void try_every_fault(const Variation& variation, const Request& request) {
   }
 }
 
-const Request takeover("graceful-master-takeover-auto", db(0), db(1));
+const Request switchover("graceful-master-takeover-auto", db(0), db(1));
 
 bool opens(const mysql::Change& change) {
   const auto* access = std::get_if<mysql::SetWriteAccess>(&change);
@@ -57,9 +57,9 @@ bool opens(const mysql::Change& change) {
 TEST_CASE("A takeover leaves one writable server whichever change fails") {
   const bool is_mariadb = GENERATE(false, true);
   const bool by_gtid = GENERATE(true, false);
-  try_every_fault({is_mariadb, by_gtid, false, 3}, takeover);
-  try_every_fault({is_mariadb, by_gtid, true, 3}, takeover);
-  try_every_fault({is_mariadb, by_gtid, true, 2}, takeover);
+  try_every_fault({is_mariadb, by_gtid, false, 3}, switchover);
+  try_every_fault({is_mariadb, by_gtid, true, 3}, switchover);
+  try_every_fault({is_mariadb, by_gtid, true, 2}, switchover);
 }
 
 TEST_CASE("A move and a change of one server are made or undone whichever change fails") {
@@ -82,7 +82,7 @@ TEST_CASE("The old master stays read-only until a candidate that may be writable
     }
     return Fault::none;
   };
-  CHECK(cluster.run(takeover).end == End::unfinished);
+  CHECK(cluster.run(switchover).end == End::unfinished);
   CHECK(cluster.writable() == std::vector{db(1)});
   cluster.model->servers.at(db(1)).is_dead = false;
   CHECK(cluster.resume().end == End::done);
@@ -102,7 +102,7 @@ TEST_CASE("The old master stays read-only while a replica of the lost candidate 
     }
     return key == db(2) && is_unreadable ? Fault::refused : Fault::none;  // to end its earlier session
   };
-  CHECK(cluster.run(takeover).end == End::unfinished);
+  CHECK(cluster.run(switchover).end == End::unfinished);
   CHECK(cluster.writable() == std::vector{db(1)});
   is_unreadable = false;
   cluster.model->servers.at(db(0)).state.uptime = 1h;
@@ -140,12 +140,12 @@ TEST_CASE("The semi-sync replicas of a lost candidate are stopped before its wri
   };
   if (is_resumed) {
     cluster.ports.may_act = [&] { return answer(!candidate.is_dead); };
-    REQUIRE(cluster.run(takeover).end == End::unfinished);
+    REQUIRE(cluster.run(switchover).end == End::unfinished);
     cluster.ports.may_act = {};
     cluster.model->servers.at(db(0)).state.uptime = 1h;  // it has not restarted
     cluster.discover();
   }
-  const auto report = is_resumed ? cluster.resume() : cluster.run(takeover);
+  const auto report = is_resumed ? cluster.resume() : cluster.run(switchover);
   INFO(report.message);
   CHECK(report.end == (has_written ? End::unfinished : End::partial));
   if (has_written) {
@@ -166,7 +166,7 @@ TEST_CASE("A takeover whose undo has begun is never finished") {
     journal = cluster.journal;
     return key == db(1) && opens(change) ? Fault::refused : Fault::none;
   };
-  REQUIRE(cluster.run(takeover).end == End::undone);
+  REQUIRE(cluster.run(switchover).end == End::undone);
   // As if the journal had not been ended, and the candidate had applied a write made after its master was read.
   cluster.journal = journal;
   auto& executed = cluster.model->servers.at(db(1)).state.executed;

@@ -30,7 +30,7 @@ function LoginOptions({ caller }: { caller: Caller }) {
       if (caller.method === 'local' && caller.mayChange && !caller.user) return <p>Your browser runs on the server's host, as root or as the server's user.</p>;
       return caller.mayChange || caller.user ? <ActionForm path="/logout" label="Log out" onDone={reloadCaller} /> : <TokenLogin onDone={reloadCaller} />;
     case 'proxy':
-      return <p>The proxy in front of this server logs you in. The server's configuration decides which users and groups may act.</p>;
+      return <p>The proxy in front of this server logs you in. Those in <code>AuthOperatorGroups</code> or <code>AuthAdminGroups</code> may act if the proxy sends groups, and otherwise those in <code>PowerAuthUsers</code> or <code>PowerAuthGroups</code>.</p>;
     case 'basic':
     case 'multi':
       if (caller.mayChange) return <p>Your browser keeps the password until it is closed.</p>;
