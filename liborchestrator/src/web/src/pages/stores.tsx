@@ -27,7 +27,7 @@ function StoreSection({ store }: { store: Store }) {
           }}
         />
       )}
-      {store.LastError && (store.Error || store.Clusters.some((row) => !row.IsInStep)) && (
+      {store.LastError && (
         <p class="quiet">
           Last error, <Time at={store.LastErrorTimestamp} />: {store.LastError}
         </p>
