@@ -1,6 +1,7 @@
 // The client library seam on MariaDB Connector/C.
 #include <mysql.h>
 // The line above must stay first of the library's headers.
+#include <errmsg.h>
 #include <fcntl.h>
 #include <mariadb_version.h>
 #include <openssl/err.h>
@@ -8,6 +9,7 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
@@ -214,7 +216,18 @@ class MariadbConnection final : public ClientConnection {
   }
 
   bool has_more_results() const noexcept override { return mysql_more_results(handle()) != 0; }
-  unsigned error_number() const noexcept override { return mysql_errno(handle()); }
+  // If TLS is requested, the library reports an error that the server sends instead of its greeting as error 2002, with
+  // the server's number in the text (tried on Connector/C 3.3.20). A server without a free connection would seem dead.
+  unsigned error_number() const noexcept override {
+    constexpr std::string_view introduction = "The authenticity of the following error cannot be verified: ";
+    auto number = mysql_errno(handle());
+    const std::string_view text = number == CR_CONNECTION_ERROR ? mysql_error(handle()) : "";
+    if (const auto at = text.find(introduction); at != std::string_view::npos) {
+      const auto rest = text.substr(at + introduction.size());
+      std::from_chars(rest.data(), rest.data() + rest.size(), number);
+    }
+    return number;
+  }
   std::string error_text() const override { return as_utf8(mysql_error(handle())); }
   bool is_port_closed() const noexcept override { return is_port_closed_; }
 

@@ -152,6 +152,23 @@ TEST_CASE("a wrong password is reported with account and server, never with the 
   }
 }
 
+TEST_CASE("a server without a free connection is told apart from one that is down, whatever the use of TLS") {
+  EventLoop loop;
+  const auto admin = connected(loop);
+  REQUIRE(loop.run(admin->execute("SET GLOBAL max_connections = 10", in(10s))));
+  auto options = options_for(server(), root_account());
+  options.tls.mode = GENERATE(TlsMode::off, TlsMode::preferred);
+  std::vector<std::unique_ptr<Session>> sessions;
+  auto last = loop.run(Session::connect(loop.executor(), options, in(10s)));
+  while (last) {
+    sessions.push_back(std::move(*last));
+    last = loop.run(Session::connect(loop.executor(), options, in(10s)));
+  }
+  REQUIRE(loop.run(admin->execute("SET GLOBAL max_connections = 151", in(10s))));
+  CHECK(last.error().number == 1040);
+  CHECK(is_from_server(last.error()));
+}
+
 TEST_CASE("a syntax error in a statement with a password does not quote it") {
   EventLoop loop;
   const auto session = connected(loop);
