@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "control/control_statements.hpp"
 #include "engine/account_trial.hpp"
 #include "mysql/server_error.hpp"
 #include "operations/rejoin/comparison.hpp"
@@ -73,6 +74,19 @@ boost::asio::awaitable<void> use_own_files(Server& server, Server& owner, Replic
   tls = std::move(adapted);
 }
 
+Result<void> refuse_full_source(const Operation& operation, const Server& source) {
+  return operation.request.allows(Refusal::replication_account)
+             ? Result<void>()
+             : refusal(Refusal::replication_account,
+                       "{} has no free connection for a replica; raise its max_connections", source.key());
+}
+
+// For an account that cannot be tried. The operation's own session may have the administrator's extra connection.
+boost::asio::awaitable<bool> is_full(Server& source) {
+  const auto rows = co_await rows_of(source, mysql::full_server_statement().text, "counting the connections");
+  co_return rows ? !rows->empty() : rows.error().number == mysql::server_errno::too_many_connections;
+}
+
 }  // namespace
 
 Done find_present_account(Operation& operation, Server& replica, mysql::SourceChange& change) {
@@ -89,10 +103,10 @@ Done try_account(Operation& operation, const Server& server, Login login) {
 boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const Server& present, const Server& next,
                                                    Login login) {
   const auto accepted = co_await try_account(operation, next, login);
-  if (!accepted && accepted.error().number == mysql::server_errno::too_many_connections &&
-      !operation.request.allows(Refusal::replication_account)) {
-    co_return refusal(Refusal::replication_account,
-                      "{} has no free connection for a replica; raise its max_connections", next.key());
+  if (!accepted && accepted.error().number == mysql::server_errno::too_many_connections) {
+    if (const auto allowed = refuse_full_source(operation, next); !allowed) {
+      co_return allowed.error();
+    }
   }
   if (accepted || present.has_failed() ||
       (accepted.error().code != Errc::access_denied && !is_from_server(accepted.error()))) {
@@ -139,8 +153,12 @@ boost::asio::awaitable<void> predict_login(Operation& operation, Server& replica
 Done check_login(Operation& operation, ReplicationChannel channel, Server& source) {
   mysql::SourceChange known;
   const auto found = co_await ask_for_account(operation, source, known);
-  if (!found || known.credentials->user != channel.user || channel.io_thread != ThreadState::running) {
+  if (channel.io_thread != ThreadState::running) {
     co_return Result<void>();
+  }
+  if (!found || known.credentials->user != channel.user) {
+    const bool reconnects = &source == &operation.source_of(channel);
+    co_return reconnects&& co_await is_full(source) ? refuse_full_source(operation, source) : Result<void>();
   }
   const Login login{*known.credentials, channel.tls.allowed};
   const auto accepted = co_await check_account(operation, operation.source_of(channel), source, login);

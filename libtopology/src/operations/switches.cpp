@@ -75,6 +75,19 @@ Done stop_threads(Operation& operation, Server& replica, std::string channel) {
   return operation.apply(replica, {StopThreads{std::move(channel)}});
 }
 
+// MariaDB deletes its relay log when it starts again. If the source cannot be read, nothing shows that it would send
+// those transactions again, so they are applied first.
+Done stop_for_restart(Operation& operation, Server& replica, ReplicationChannel channel) {
+  auto& source = operation.source_of(channel);
+  if (channel.uses_mariadb_gtid() && is_started(channel.sql_thread) && channel.sql_delay.count() == 0 &&
+      !source.is_read() && !co_await source.read()) {
+    if (const auto drained = co_await drain_relay_log(operation, replica, channel.name); !drained) {
+      co_return drained;
+    }
+  }
+  co_return co_await stop_threads(operation, replica, channel.name);
+}
+
 // MariaDB does not show a password, so a working account cannot be put back once it is replaced.
 Done read_new_account(Operation& operation, Server& replica, const ReplicationChannel& channel,
                       mysql::SourceChange& change) {
@@ -124,7 +137,8 @@ Done set_source_again(Operation& operation, Server& replica, ReplicationChannel 
     done = co_await drain_relay_log(operation, replica, channel.name);
   }
   if (done) {
-    done = co_await stop_threads(operation, replica, channel.name);
+    done = co_await (kind == Kind::credentials ? stop_for_restart(operation, replica, channel)
+                                               : stop_threads(operation, replica, channel.name));
   }
   if (!done) {
     co_return done;
@@ -178,9 +192,9 @@ Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel
   }
   // MySQL keeps the relay log while the receiver runs (MySQL Reference Manual, "CHANGE REPLICATION SOURCE TO
   // Statement").
-  Changes stop{StopThreads{
-      channel.name, replica.state.version.is_mariadb() ? ReplicationThreads::both : ReplicationThreads::applier}};
-  auto done = co_await operation.apply(replica, std::move(stop));
+  auto done = co_await (replica.state.version.is_mariadb()
+                            ? stop_for_restart(operation, replica, channel)
+                            : operation.apply(replica, {StopThreads{channel.name, ReplicationThreads::applier}}));
   auto changes = mysql::start_as_before(channel);
   changes.insert(changes.begin(), mysql::SetDelay{channel.name, std::chrono::seconds(*seconds)});
   if (done) {
@@ -314,7 +328,9 @@ Done change_replication(Operation& operation, Server& replica) {
   if (kind == Kind::stop && is_on(operation) && is_started(channel->sql_thread) && channel->sql_delay.count() == 0) {
     done = co_await drain_relay_log(operation, replica, channel->name);
   }
-  if (done && (kind == Kind::stop || kind == Kind::restart || kind == Kind::reset)) {
+  if (done && kind == Kind::restart) {
+    done = co_await stop_for_restart(operation, replica, *channel);
+  } else if (done && (kind == Kind::stop || kind == Kind::reset)) {
     done = co_await stop_threads(operation, replica, channel->name);
   }
   if (!done || kind == Kind::stop) {

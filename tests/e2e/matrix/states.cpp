@@ -118,13 +118,21 @@ void depose(Cell& cell, Node& node) {
   rely_on_other_replica(cell, node);
 }
 
+// Sessions of the node's first checks may still end, and free a connection each. Those are taken too.
 void fill_connections(Cell& cell, Node& node) {
   node.run("SET GLOBAL max_connections = 20");
   cell.lifts.emplace_back([&node] { node.run("SET GLOBAL max_connections = 100"); });
-  try {
-    for (int i = 0; i < 20; ++i) cell.hold(node, sandbox::application_account(), "");
-  } catch (const sandbox::SqlError&) {  // it is full
-  }
+  auto last_admitted = std::chrono::steady_clock::now();
+  await("no connection becomes free", [&] {
+    try {
+      for (;;) {
+        cell.hold(node, sandbox::application_account(), "");
+        last_admitted = std::chrono::steady_clock::now();
+      }
+    } catch (const sandbox::SqlError&) {
+      return std::chrono::steady_clock::now() > last_admitted + 1s;
+    }
+  });
 }
 
 void start_long_statement(Cell& cell, Node& node, const std::string& statement) {

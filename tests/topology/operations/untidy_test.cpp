@@ -176,6 +176,25 @@ TEST_CASE("A relay log whose transactions the master has purged is kept") {
   cluster.check_data();
 }
 
+TEST_CASE("A replica is restarted under writes although its source cannot be read") {
+  auto& cluster = arranged("-0");
+  const auto* const operation = GENERATE("restart-replica", "delay-replication");
+  cluster.options.connect_options = [&, usual = cluster.options.connect_options](const topology::InstanceKey& key) {
+    auto options = usual(key);
+    if (key == cluster.key(0)) options.credentials.password = "wrong";
+    return options;
+  };
+  cluster.start_writes();
+  for (int round = 0; round < 20; ++round) {
+    cluster.expect(End::done, cluster.request(operation, 1, operation[0] == 'd' ? "1" : ""));
+    cluster[1].execute("STOP REPLICA SQL_THREAD");
+    cluster[1].execute(is_mysql ? "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 0" : "STOP REPLICA");
+    if (!is_mysql) cluster[1].execute("CHANGE MASTER TO MASTER_DELAY = 0");
+    cluster[1].execute("START REPLICA");
+  }
+  cluster.check_data();
+}
+
 TEST_CASE("The binary logs that a former master needs are not purged") {
   auto& cluster = arranged("-0");
   cluster.grant(is_mysql_before(cluster[0].programs(), 8, 0) ? "USAGE" : is_mysql ? "BINLOG_ADMIN" : "BINLOG ADMIN");
