@@ -171,8 +171,8 @@ TEST_CASE("the Go program's SQLite file is imported once, and is not changed", "
   CHECK(run_program(server, {"check-start"}).exit_status == 0);
   server.start();
   INFO(server.log());
-  CHECK(contains(server.log(), "imported 2 instances, 1 aliases, 1 alias overrides, 1 tags, 1 downtimes and 1 "));
-  CHECK(contains(server.log(), "; state in " + server.state_file().string() + ".state"));
+  CHECK(server.logs("imported 2 instances, 1 aliases, 1 alias overrides, 1 tags, 1 downtimes and 1 "));
+  CHECK(server.logs("; state in " + server.state_file().string() + ".state"));
   REQUIRE(support::wait_until(
       [&] { return e2e::occurrences(server.answer({"-c", "topology", "-i", master}), ",ok,") == 2; }, 20s));
   CHECK(server.answer({"-c", "clusters-alias"}) == master + ",shop\n");
@@ -250,7 +250,7 @@ TEST_CASE("orchestrator -c continuous opens no port, and takes commands and relo
   const auto reloaded = run_program(server, {"reload"});
   INFO(reloaded.errors);
   CHECK(reloaded.exit_status == 0);
-  CHECK(contains(server.log(), "changed: InstancePollSeconds"));
+  CHECK(server.logs("changed: InstancePollSeconds"));
   CHECK(process.stop(10s) == 0);
 }
 

@@ -60,7 +60,7 @@ TEST_CASE("a query that fails costs its own field and a warning that names it") 
   const auto instances = server.get("all-instances").body;
   CHECK(contains(instances, R"("IsLastCheckValid":true)"));
   CHECK_FALSE(contains(instances, R"("ProbeWarnings":[],)"));
-  CHECK(contains(server.log(), "nowhere"));
+  CHECK(server.logs("nowhere"));
 }
 
 TEST_CASE("filtered instances are not discovered") {

@@ -56,7 +56,7 @@ TEST_CASE("a server keeps its state in MariaDB, over restarts of both") {
   const auto well = [&] { return server.get("health").status == 200; };
   CHECK(support::wait_until([&] { return !server.running() || well(); }, 60s));
   if (!server.running()) {
-    CHECK(contains(server.log(), "has lost what it had committed"));
+    CHECK(server.logs("has lost what it had committed"));
     server.start();
   }
   CHECK(support::wait_until(well, 60s));

@@ -26,8 +26,8 @@ TEST_CASE("a file with comments, repeated keys and keys of old starts a server")
                                 {"Debug", R"(true, "Debug": false, "debug": false)"}});
   server.start();
   CHECK(server.get("status").status == 200);
-  CHECK(contains(server.log(), "StatusSimpleHealth: no longer exists and is ignored"));
-  CHECK(contains(server.log(), "warning: Debug: is given more than once; this value counts"));
+  CHECK(server.logs("StatusSimpleHealth: no longer exists and is ignored"));
+  CHECK(server.logs("warning: Debug: is given more than once; this value counts"));
   CHECK_FALSE(contains(server.log(), "#"));
 }
 

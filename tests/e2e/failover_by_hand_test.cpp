@@ -109,7 +109,7 @@ TEST_CASE("after a failover by hand alias and key stay with the new master when 
   REQUIRE(reaches(server, world.old_master));
   CHECK(world.goes_on_publishing(world.promoted));
   check_alias_means(server, world.promoted, world.old_master);
-  CHECK(contains(server.log(), "shop: " + world.old_master.endpoint() + " is writable, too"));
+  CHECK(server.logs("shop: " + world.old_master.endpoint() + " is writable, too"));
 
   CHECK(server.stop() == 0);
   server.start();
@@ -146,7 +146,7 @@ TEST_CASE("a co-master that becomes writable does not take the key, not even aft
   REQUIRE(world.publishes(world.old_master));
   world.promoted.execute("SET GLOBAL read_only = 0");
   CHECK(world.goes_on_publishing(world.old_master));
-  CHECK(contains(server.log(), "shop: " + world.promoted.endpoint() + " is writable, too"));
+  CHECK(server.logs("shop: " + world.promoted.endpoint() + " is writable, too"));
   CHECK(server.stop() == 0);
   server.start();
   REQUIRE(reaches(server, world.promoted));

@@ -67,7 +67,7 @@ TEST_CASE("what cannot be recorded on a full disk is said, kept, and recorded la
       },
       10s));
   CHECK(server.get("health").status == 500);
-  CHECK(contains(server.log(), "cannot be recorded"));
+  CHECK(server.logs("cannot be recorded"));
 
   std::filesystem::remove(filler);
   CHECK(support::wait_until([&] { return server.get("health").status == 200; }, 40s));

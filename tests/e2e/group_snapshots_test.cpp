@@ -182,8 +182,8 @@ TEST_CASE("a snapshot that is damaged on the way is refused, and sent again") {
   CHECK(proxy.flipped() == 2);
   CAPTURE(group[0].log());
   CAPTURE(group[newcomer].log());
-  CHECK(contains(group[0].log(), "node1 could not be given a snapshot: "));
-  CHECK(contains(group[0].log(), "node1 was given a snapshot"));
+  CHECK(group[0].logs("node1 could not be given a snapshot: "));
+  CHECK(group[0].logs("node1 was given a snapshot"));
 }
 
 TEST_CASE("a lone server whose snapshot is rotten goes on with its state, and has a good snapshot again") {
@@ -204,7 +204,7 @@ TEST_CASE("a lone server whose snapshot is rotten goes on with its state, and ha
   CHECK(server.get("health").status == 200);
   CHECK(contains(tags(), "before=it"));
   CHECK(contains(tags(), "after=it"));
-  CHECK(contains(server.log(), "the newest snapshot cannot be used, so another is taken: "));
+  CHECK(server.logs("the newest snapshot cannot be used, so another is taken: "));
   static_cast<void>(tag("then=too"));
   // The new one is as good as its state.
   REQUIRE(server.stop() == 0);

@@ -52,7 +52,7 @@ TEST_CASE("with one of three servers down the service goes on, and nothing has t
   const auto second = group.leader();
   CHECK(second != first);
   CHECK(shows_tree(group, topology));
-  CHECK(contains(group[second].log(), "3 instances known"));
+  CHECK(group[second].logs("3 instances known"));
 
   SECTION("it comes back with what it had") {
     group[first].start();

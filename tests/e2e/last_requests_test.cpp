@@ -78,8 +78,8 @@ TEST_CASE("what takes longer than clients are waited for is finished and answere
   CHECK(reply.status == 500);
   CHECK(contains(reply.body, "\"Code\":\"ERROR\""));
   INFO(server.log());
-  CHECK(contains(server.log(), "orchestrator still carries out, and waits for at most 5"));
-  CHECK(contains(server.log(), "GET /api/" + host.route() + " of 127.0.0.1:"));
+  CHECK(server.logs("orchestrator still carries out, and waits for at most 5"));
+  CHECK(server.logs("GET /api/" + host.route() + " of 127.0.0.1:"));
   CHECK_FALSE(contains(server.log(), "waits no longer"));
 }
 
@@ -100,8 +100,8 @@ TEST_CASE("what takes too long is cut off, and the log says what it was") {
   REQUIRE(support::wait_until([&] { return !server.running(); }, 10s));
   CHECK(answer.get().status == 0);
   INFO(server.log());
-  CHECK(contains(server.log(), "GET /api/" + host.route() + " of 127.0.0.1:"));
-  CHECK(contains(server.log(), "orchestrator waits no longer for what it is carrying out, which may be done or not: "));
+  CHECK(server.logs("GET /api/" + host.route() + " of 127.0.0.1:"));
+  CHECK(server.logs("orchestrator waits no longer for what it is carrying out, which may be done or not: "));
   CHECK(contains(server.log(), "orchestrator stops at once") == is_hasty);
 }
 

@@ -160,7 +160,7 @@ TEST_CASE("an audit file that blocks stops nothing, and gets its lines when it d
   ::close(reader);
   CHECK(downtime(20) == 200);
   CHECK(server.stop() == 0);
-  CHECK(contains(server.log(), "1 audit lines were not written, because their file blocks"));
+  CHECK(server.logs("1 audit lines were not written, because their file blocks"));
 }
 
 TEST_CASE("masters are published under the alias that an operator gave") {

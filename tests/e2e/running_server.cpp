@@ -96,6 +96,10 @@ std::string RunningServer::log() const {
   return text.str();
 }
 
+bool RunningServer::logs(const std::string& text, std::size_t times) const {
+  return support::wait_until([&] { return occurrences(log(), text) >= times; }, 20s);
+}
+
 sandbox::HttpReply RunningServer::get(const std::string& path) const {
   return sandbox::http_request({.host = host(), .port = port_.port(), .target = "/api/" + path, .timeout = 15s});
 }

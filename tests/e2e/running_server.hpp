@@ -45,6 +45,8 @@ class RunningServer {
   [[nodiscard]] std::uint16_t port() const { return port_.port(); }
   [[nodiscard]] std::string host() const { return site_.address(); }
   [[nodiscard]] std::string log() const;
+  // Waits until the log has the text so many times. The server writes it in the background, also after an answer.
+  [[nodiscard]] bool logs(const std::string& text, std::size_t times = 1) const;
   [[nodiscard]] std::filesystem::path configuration_file() const {
     return directory_.path() / "orchestrator.conf.json";
   }

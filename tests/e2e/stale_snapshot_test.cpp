@@ -259,7 +259,7 @@ TEST_CASE("a stale snapshot, a rolling restart and changes of the leader let not
       CAPTURE(number);
       REQUIRE(world.group.let_lead(number));
       CHECK(world.shown_otherwise(number, shown) == std::vector<std::string>{});
-      CHECK(contains(group[number].log(), std::to_string(expected.at("instance").size()) + " instances known"));
+      CHECK(group[number].logs(std::to_string(expected.at("instance").size()) + " instances known"));
       for (auto& server : world.topology.servers()) {
         CHECK(support::wait_until([&] { return connections_to(server) <= 1; }, 20s));
       }

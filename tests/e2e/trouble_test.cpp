@@ -137,8 +137,8 @@ TEST_CASE("a configuration with a wrong type is refused with file, key and reaso
 TEST_CASE("an unknown configuration key is a warning that names the nearest one") {
   RunningServer server(e2e::Settings{{"InstancePolSeconds", "1"}});
   server.start();
-  CHECK(contains(server.log(), "InstancePolSeconds"));
-  CHECK(contains(server.log(), "InstancePollSeconds"));
+  CHECK(server.logs("InstancePolSeconds"));
+  CHECK(server.logs("InstancePollSeconds"));
 }
 
 TEST_CASE("Consul being down is said by the command and stops nothing else") {

@@ -103,7 +103,7 @@ void check_stream(sandbox::Flavour flavour) {
   e2e::Client client([&] { return e2e::file_text(cluster.shop.directory.path() / "master"); });
   servers.start(0);
   cluster.settle();
-  CHECK(e2e::contains(cluster.shop.node.log(), "rewound"));
+  CHECK(cluster.shop.node.logs("rewound"));
   CHECK(cluster.published("stream") != 0);
 
   const auto crashed = cluster.published("master");
@@ -126,7 +126,7 @@ void check_stream(sandbox::Flavour flavour) {
   REQUIRE(cluster.dba.gets({"drain", servers[drained].endpoint()}, 0, "can be stopped"));
   CHECK(cluster.published("stream") != drained);
   CHECK(support::wait_until([&] { return reading_session() != session; }, patience));
-  CHECK(e2e::contains(cluster.shop.node.log(), "readers of its binary log have not moved"));
+  CHECK(cluster.shop.node.logs("readers of its binary log have not moved"));
   REQUIRE(cluster.dba.gets({"undrain", servers[drained].endpoint()}, 0, ""));
   cluster.settle();
 

@@ -80,7 +80,8 @@ TEST_CASE("a diverged MySQL master is cloned only after its transactions have be
   INFO(run.errors << shop.server().log());
   REQUIRE(run.exit_status == 0);
   check_rebuilt(shop);
-  CHECK_THAT(shop.server().log(), Contains("destroyed: " + uuid) && !Contains(sandbox::recovery_account().password));
+  CHECK(shop.server().logs("destroyed: " + uuid));
+  CHECK_THAT(shop.server().log(), !Contains(sandbox::recovery_account().password));
 }
 
 TEST_CASE("status names the rewind before the copy, and its statements work on the fenced server") {

@@ -27,7 +27,7 @@ void lose_passive_partner(Flavour flavour) {
   REQUIRE(is_recovered);
   CHECK(shop.is_writable(0));
   CHECK(shop.cluster().waits_for_replicas(0));
-  CHECK_THAT(shop.server().log(), Catch::Contains("its commits wait"));
+  CHECK(shop.server().logs("its commits wait"));
 
   shop.cluster().start(1);
   CHECK(client.makes_progress(5, 30s));

@@ -55,8 +55,8 @@ TEST_CASE("hooks of a takeover may call the client and kill the master, but make
   REQUIRE(client.makes_progress(10, 20s));
   client.stop();
   CHECK(shop.has_rows_of(client, 2));
-  CHECK_THAT(shop.server().log(),
-             Contains("told:graceful-master-takeover:graceful-master-takeover-auto::") && !Contains("begins: Dead"));
+  CHECK(shop.server().logs("told:graceful-master-takeover:graceful-master-takeover-auto::"));
+  CHECK_THAT(shop.server().log(), !Contains("begins: Dead"));
   CHECK_THAT(shop.server().answer({"-c", "audit-recovery"}), Contains(" (planned takeover)\n"));
 }
 
@@ -74,7 +74,8 @@ TEST_CASE("a failover goes on with what its hooks have done through the client",
   CHECK_THAT(shop.server().get("all-active-recoveries").body, Contains("DeadMaster"));
   gate.open();
   REQUIRE(comes_to_log(shop.server(), "has taken the place of"));
-  CHECK_THAT(shop.server().log(), Contains("told::" + shop[0].endpoint()) && !Contains("is not replaced"));
+  CHECK(shop.server().logs("told::" + shop[0].endpoint()));
+  CHECK_THAT(shop.server().log(), !Contains("is not replaced"));
   CHECK(shop.is_writable(2));
   CHECK(has_source(shop[3], shop[2]));
   CHECK(has_source(shop[1], shop[2]));

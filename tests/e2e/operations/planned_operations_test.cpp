@@ -52,9 +52,10 @@ TEST_CASE("takeovers there and back lose no row, run their hooks in order, and d
   INFO(shop.server().log());
   CHECK(shop.has_rows_of(client, 1));
   CHECK(shop.has_rows_of(client, 2));
+  CHECK(shop.server().logs("auditType:graceful-master-takeover-auto", 2));
   CHECK(e2e::occurrences(shop.server().log(), "auditType:graceful-master-takeover-auto") == 2);
-  CHECK(support::wait_until([&] { return e2e::contains(shop.server().log(), "auditType:automatic-recovery"); }, 20s));
-  CHECK(e2e::contains(shop.server().log(), "auditType:recover-dead-master"));
+  CHECK(shop.server().logs("auditType:automatic-recovery"));
+  CHECK(shop.server().logs("auditType:recover-dead-master"));
 }
 
 TEST_CASE("a takeover that fails after its first hooks runs those that undo them") {
