@@ -23,7 +23,7 @@ set(orchestrator_compiled_alone
 # Only these depend on ORCHESTRATOR_MYSQL_CLIENT, so builds with either library share all other cached objects.
 list(APPEND orchestrator_compiled_alone
   libtopology/src/mysql/${ORCHESTRATOR_MYSQL_CLIENT}_client.cpp tests/sandbox/src/sql.cpp)
-# The simulator of the supervisor (tests/simulation) links a Session, resolvers and files of its own instead.
+# liborchestrator/src/testing/session.cpp takes the place of these.
 list(APPEND orchestrator_compiled_alone libtopology/src/mysql/session.cpp libtopology/src/mysql/log_reader.cpp
   libtopology/src/mysql/host_book.cpp libnet/net/resolve.cpp libtopology/src/operations/rebuild/saved_transactions.cpp)
 list(TRANSFORM orchestrator_compiled_alone PREPEND "${PROJECT_SOURCE_DIR}/")

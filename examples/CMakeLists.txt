@@ -55,6 +55,10 @@ if(TARGET orchestrator::node)
   add_executable(example_embed_node embed_node.cpp)
   orchestrator_configure_target(example_embed_node)
   target_link_libraries(example_embed_node PRIVATE orchestrator::node)
+
+  add_executable(example_schema_change_gate_test schema_change_gate_test.cpp)
+  orchestrator_configure_target(example_schema_change_gate_test)
+  target_link_libraries(example_schema_change_gate_test PRIVATE orchestrator::testing)
 endif()
 
 # They spend their time in the libraries, so optimizing them would only lengthen the build.

@@ -57,7 +57,7 @@ package() {
   (($# == 0)) || usage_error "package takes only --portable"
   setup
   install_packages "${PACKAGE_PACKAGES[@]}"
-  (cd "$ROOT" && build release orchestrator orchestrator-client libraries)
+  (cd "$ROOT" && build release orchestrator orchestrator-client libraries simulators)
   make_packages "$ROOT/build" "$ROOT/build/packages" || die "the packages cannot be made"
   lintian --allow-root --fail-on error "$ROOT"/build/packages/*.changes || die "lintian has found errors in the packages"
   for file in "$ROOT"/build/packages/*.deb; do say "${file#"$ROOT"/}"; done

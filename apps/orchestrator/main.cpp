@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/detail/user_name.hpp"
 #include "orchestrator/doctor.hpp"
 #include "orchestrator/local_node.hpp"
-#include "orchestrator/user_name.hpp"
 #include "server/client_command.hpp"
 #include "server/command_line.hpp"
 #include "server/manual.hpp"

@@ -59,7 +59,7 @@ std::string Error::message() const {
   return context + ": " + code.message();
 }
 
-bool is_retryable(const Error& error) noexcept {
+bool is_transient(const Error& error) noexcept {
   if (error.code.category() != error_category()) return false;
   switch (static_cast<Errc>(error.code.value())) {
     case Errc::conflict:
@@ -79,6 +79,10 @@ bool is_retryable(const Error& error) noexcept {
       return false;
   }
   return false;
+}
+
+bool is_retryable(const Error& error) noexcept {
+  return is_transient(error) && !is_outcome_unknown(error);
 }
 
 bool is_outcome_unknown(const Error& error) noexcept {

@@ -203,7 +203,7 @@ asio::awaitable<void> Reconciler::Impl::check_store() {
     writable = co_await check_routing();
   }
   const auto error = writable ? "" : writable.error().message();
-  if (std::exchange(write_error_, error) != error && !writable && !is_retryable(writable.error())) {
+  if (std::exchange(write_error_, error) != error && !writable && !is_transient(writable.error())) {
     log(Severity::warning, "the next master cannot be published: " + error);
   }
 }

@@ -46,6 +46,7 @@ if(TARGET e2e_harness)
   orchestrator_add_long_test(switchover_memory $<TARGET_FILE:switchover_memory_bench>)
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
     DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt test_support)
+  orchestrator_add_bench(client_bench SOURCES client_bench.cpp DEPENDS e2e_harness orchestrator::control test_support)
   orchestrator_add_bench(command_bench SOURCES command_bench.cpp DEPENDS e2e_harness test_support)
   orchestrator_add_bench(history_bench SOURCES history_bench.cpp provisioning/large_state.cpp
     DEPENDS failover_harness orchestrator_group orchestrator_state fmt::fmt)

@@ -8,7 +8,7 @@
 #include "client/arguments.hpp"
 #include "client/option_check.hpp"
 #include "client/typed_commands.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/remedy.hpp"
 
 using namespace orchestrator::client;
@@ -158,9 +158,10 @@ TEST_CASE("each command requests its path", "[client]") {
     CAPTURE(name);
     CHECK(path_of(name, options) == path);
   }
-  // help and which-api request nothing, and switch-site makes several requests.
+  // help and which-api request nothing, switch-site makes several requests, and the three commands
+  // for operations have no legacy route.
   const auto others = std::ranges::count_if(commands(), [](const Command& each) { return each.operation == nullptr; });
-  CHECK(static_cast<std::size_t>(others) == expected.size() + 3);
+  CHECK(static_cast<std::size_t>(others) == expected.size() + 6);
 }
 
 TEST_CASE("an operation's path follows from its row", "[client]") {

@@ -6,7 +6,7 @@
 #include "catch.hpp"
 #include "client/arguments.hpp"
 #include "client/option_check.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 using namespace orchestrator::client;
 

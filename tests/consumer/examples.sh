@@ -5,7 +5,8 @@ set -euo pipefail
 way=$1 test_program=$2 source_dir=$3 build_dir=$4 compiler=$5 sanitize=${6:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cp "$source_dir"/tests/consumer/examples/CMakeLists.txt "$source_dir"/examples/{embed_node,list_lagging_replicas,rolling_patch,take_over,watch_clusters}.cpp "$work"
+cp "$source_dir"/tests/consumer/examples/CMakeLists.txt "$source_dir"/examples/{embed_node,list_lagging_replicas,rolling_patch,take_over,watch_clusters}.cpp \
+  "$source_dir"/examples/schema_change_gate{.hpp,_test.cpp} "$work"
 arguments=(-G Ninja -S "$work" -B "$work/build" -DCMAKE_CXX_COMPILER="$compiler")
 if [[ -n $sanitize ]]; then
   arguments+=(-DCMAKE_CXX_FLAGS="-fsanitize=$sanitize" -DORCHESTRATOR_SANITIZE="$sanitize")
@@ -20,5 +21,7 @@ else
   arguments+=(-DCMAKE_PREFIX_PATH="$work/prefix")
 fi
 cmake "${arguments[@]}"
-cmake --build "$work/build" --parallel 2 --target embed_node list_lagging_replicas rolling_patch take_over watch_clusters
+cmake --build "$work/build" --parallel 2 --target embed_node list_lagging_replicas rolling_patch take_over watch_clusters \
+  schema_change_gate_test
+"$work/build/schema_change_gate_test"
 EXAMPLE_PROGRAMS=$work/build "$test_program"

@@ -5,9 +5,8 @@ orchestrator_add_test(kvstore_unit_test LABELS unit
     master_publisher_test.cpp
     memory_store_test.cpp
     reconciler_test.cpp
-    store_contract.cpp
     transaction_test.cpp
-  DEPENDS kvstore::kvstore)
+  DEPENDS kvstore::contract)
 target_include_directories(kvstore_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
 
 orchestrator_add_test(kvstore_consul_unit_test LABELS unit
@@ -23,14 +22,12 @@ orchestrator_add_test(kvstore_consul_test LABELS integration
   SOURCES
     consul_mutual_tls_test.cpp
     consul_store_test.cpp
-    store_contract.cpp
-  DEPENDS kvstore::consul sandbox TIMEOUT 120)
+  DEPENDS kvstore::consul kvstore::contract sandbox TIMEOUT 120)
 
 orchestrator_add_test(kvstore_etcd_test LABELS integration
   SOURCES
     etcd_store_test.cpp
-    store_contract.cpp
-  DEPENDS kvstore::etcd sandbox TIMEOUT 120)
+  DEPENDS kvstore::contract kvstore::etcd sandbox TIMEOUT 120)
 
 # Its cases for a real API server are run by tests/kubernetes/services.sh.
 orchestrator_add_test(kvstore_kubernetes_test LABELS unit SOURCES kubernetes_test.cpp
@@ -40,8 +37,8 @@ if(TARGET kvstore::zookeeper)
   orchestrator_add_test(kvstore_zookeeper_unit_test LABELS unit SOURCES zookeeper_plan_test.cpp
     DEPENDS kvstore::zookeeper zookeeper::client)
   target_include_directories(kvstore_zookeeper_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/libkvstore/src")
-  orchestrator_add_test(kvstore_zookeeper_test LABELS integration SOURCES store_contract.cpp zookeeper_store_test.cpp
-    DEPENDS kvstore::zookeeper sandbox TIMEOUT 180)
+  orchestrator_add_test(kvstore_zookeeper_test LABELS integration SOURCES zookeeper_store_test.cpp
+    DEPENDS kvstore::contract kvstore::zookeeper sandbox TIMEOUT 180)
 endif()
 
 if(TARGET example_publish_master)

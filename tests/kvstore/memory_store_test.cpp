@@ -14,6 +14,15 @@ TEST_CASE("the memory store keeps the contract of a store") {
   expect_store_contract(loop, store, "contract");
 }
 
+TEST_CASE("the contract names the rules that a store breaks") {
+  Loop loop;
+  MemoryStore store;
+  REQUIRE(Client(loop, store).put({"contract/1/nothing", "is there"}));
+  const auto broken = check_store_contract(loop.context(), store, "contract");
+  REQUIRE(broken.size() == 1);
+  CHECK(broken.front().starts_with("a missing key is not found, and its removal is no error (line "));
+}
+
 TEST_CASE("a store that cannot watch by itself keeps the contract, too") {
   Loop loop;
   FaultyStore store;

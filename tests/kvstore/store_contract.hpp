@@ -3,12 +3,14 @@
 
 #include <string>
 
-#include "kvstore/kv_store.hpp"
+#include "catch.hpp"
+#include "kvstore/store_contract.hpp"
 #include "store_client.hpp"
 
 namespace kvstore_test {
 
-// Call it in a TEST_CASE: it opens sections. Uses keys below `root` only, which must be empty at the start.
-void expect_store_contract(Loop& loop, kvstore::KvStore& store, const std::string& root);
+inline void expect_store_contract(Loop& loop, kvstore::KvStore& store, const std::string& root) {
+  CHECK(kvstore::check_store_contract(loop.context(), store, root) == std::vector<std::string>());
+}
 
 }  // namespace kvstore_test

@@ -31,7 +31,8 @@ TEST_CASE("a refused key is shown on one line") {
 
 TEST_CASE("errors say whether trying again can help and whether a write may have happened") {
   CHECK(is_retryable(make_error(Errc::timeout, "")));
-  CHECK(is_retryable(make_error(Errc::outcome_unknown, "")));
+  CHECK_FALSE(is_retryable(make_error(Errc::outcome_unknown, "")));
+  CHECK(is_transient(make_error(Errc::outcome_unknown, "")));
   CHECK_FALSE(is_retryable(make_error(Errc::access_denied, "")));
   CHECK_FALSE(is_retryable(Error{std::make_error_code(std::errc::io_error), ""}));
   CHECK(is_outcome_unknown(make_error(Errc::outcome_unknown, "")));

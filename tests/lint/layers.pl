@@ -20,7 +20,8 @@ my %parts = (
       . ' supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',
     layers => 'include shared wire client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'
-      . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node doctor'},
+      . ' group|metrics|routing settings recovery|setup api|leader api/control api/legacy|api/v3 node doctor'
+      . ' testing/world testing'},
   apps => {uses => 'libnet libconsensus libkvstore libtopology liborchestrator',
     layers => 'orchestrator-client/src/client|orchestrator/systemd orchestrator-client/src|orchestrator/server'
       . ' orchestrator/setup orchestrator'},
@@ -70,6 +71,7 @@ sub violation {
   my ($other_part, $other) = part_and_folder($included);
   if ($part ne $other_part) {
     return "$part must not use $other_part" if " $parts{$part}{uses} " !~ / $other_part /;
+    return '' if $file eq 'liborchestrator/src/testing/session.cpp';    # it takes the place of files of libtopology
     my $is_open = $other eq 'include' || ($other_part eq 'libnet' && $part ne 'apps');
     return $is_open ? '' : "$included is private";
   }

@@ -15,6 +15,7 @@
 #include "world/world.hpp"
 
 using namespace std::chrono_literals;
+namespace simulation = orchestrator::simulation;
 using simulation::Host;
 
 namespace {

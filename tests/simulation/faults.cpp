@@ -6,7 +6,7 @@
 #include "leader.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -267,4 +267,4 @@ void Faults::heal() {
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

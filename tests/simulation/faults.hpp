@@ -4,7 +4,7 @@
 #include "judge.hpp"
 #include "schedule.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 class Faults {
  public:
@@ -50,4 +50,4 @@ class Faults {
   bool has_operator_acted_ = false;
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -11,7 +11,7 @@
 #include "settings/recovery_policies.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 using topology::VoterView;
@@ -165,7 +165,7 @@ void Group::advance() {
   }
   for (auto* const each : voters_) {
     if (each == nullptr || world.state(each->process.host) != HostState::running) continue;
-    each->process.notice_lost_links();
+    each->process.wake_for_lost_links();
     const bool is_in_quorum = has_quorum(each->process.host);
     each->in_quorum_at = is_in_quorum ? world.now : each->in_quorum_at;
     // A leader that is cut off goes on for longer than the others wait.
@@ -194,4 +194,4 @@ boost::asio::awaitable<std::vector<VoterView>> Group::ask_voters(Host asker, top
   co_return views;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -7,7 +7,7 @@
 #include "topology/discovery.hpp"
 #include "topology/supervisor/master_monitor.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 class Leader;
 
@@ -88,4 +88,4 @@ class Group {
   Time fit_at_{};
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

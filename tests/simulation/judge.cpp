@@ -5,7 +5,7 @@
 
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -241,4 +241,4 @@ void Judge::made_writable(Host server) {
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

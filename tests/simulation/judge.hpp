@@ -7,7 +7,7 @@
 #include "policy/cluster_record.hpp"
 #include "topology/supervisor/readiness.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 // Those of its relay log too.
 [[nodiscard]] Rows received_rows(const Server& server);
@@ -201,4 +201,4 @@ class Judge {
   std::optional<Time> unprotected_at_;  // semi-sync was off or bypassed, or a relay log was deleted
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

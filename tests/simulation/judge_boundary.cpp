@@ -4,7 +4,7 @@
 #include "judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 // The reader is never behind. The promise is suspended while the published server is, or was, the writer.
 void Judge::read_stream() {
@@ -38,4 +38,4 @@ std::string Judge::standby_defect() const {
   return "";
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -4,7 +4,7 @@
 #include "judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -74,4 +74,4 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

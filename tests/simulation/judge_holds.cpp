@@ -6,7 +6,7 @@
 #include "judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -49,4 +49,4 @@ void Judge::check_holds(const topology::supervisor::Command& command) {
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

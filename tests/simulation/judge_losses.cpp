@@ -2,10 +2,10 @@
 #include <fmt/format.h>
 
 #include "judge.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -177,4 +177,4 @@ bool Judge::is_lossless(const topology::supervisor::Recovery& recovery) const {
          certificate_at(*stored, start_of_run + world_.now).verdict == topology::recovery::CertificateVerdict::lossless;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -4,7 +4,7 @@
 #include "judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 void Judge::note_unread_ackers() {
   std::erase_if(unread_ackers_, [this](const ProcessId& each) {
@@ -120,4 +120,4 @@ void Judge::check_record(Host server, const std::vector<Host>& replicas) {
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -4,7 +4,7 @@
 #include "judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -126,4 +126,4 @@ bool Judge::has_complete_replica() const {
   return false;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -8,7 +8,7 @@
 #include "topology/stored_observation.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
@@ -262,4 +262,4 @@ asio::awaitable<void> Leader::follow_remedies(std::shared_ptr<Leader> self) {
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

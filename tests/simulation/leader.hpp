@@ -5,7 +5,7 @@
 #include "leader/recording.hpp"
 #include "topology/supervisor.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 struct Status {
   bool is_read = false;
@@ -65,4 +65,4 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   std::optional<topology::Supervisor> supervisor_;
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

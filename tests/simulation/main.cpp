@@ -13,7 +13,7 @@
 #include "run.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 namespace {
 
 constexpr auto finding_names =
@@ -226,11 +226,11 @@ int run_program(int count, char** arguments) {
 }
 
 }  // namespace
-}  // namespace simulation
+}  // namespace orchestrator::simulation
 
 int main(int count, char** arguments) {
   try {
-    return simulation::run_program(count, arguments);
+    return orchestrator::simulation::run_program(count, arguments);
   } catch (const std::exception& error) {
     fmt::print(stderr, "simulate: {}; see ./dev simulate --help\n", error.what());
     return 2;

@@ -15,7 +15,7 @@
 
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 namespace {
 
 World* virtual_world = nullptr;
@@ -29,19 +29,8 @@ void enter_virtual_system(World& world, std::uint32_t seed) {
   virtual_entropy.seed(seed);
 }
 
-void Link::close() {
-  if (!session) return;
-  // As discard_undelivered() does for real sessions. The host of a frozen server has received them.
-  if (!session->have_arrived && virtual_world->is_cut(session->client, session->server)) session->statements.clear();
-  std::exchange(session, nullptr)->has_client = false;
-}
-
-NodeProcess& NodeProcess::current() {
-  return *running_process;
-}
-
 void NodeProcess::run() {
-  running_process = this;
+  current = running_process = this;
   wakes_at_ = Time::max();
   context.restart();
   context.run();
@@ -64,20 +53,13 @@ void NodeProcess::spawn(boost::asio::awaitable<void> task) {
   wakes_at_ = world.now;
 }
 
-void NodeProcess::notice_lost_links() {
-  std::erase_if(links, [](const auto& link) { return link->session == nullptr; });
-  for (const auto& link : links) {
-    if (link->session->is_open || link->is_busy || world.contact(host, link->session->server) == Contact::silent)
-      continue;
-    post([link] {
-      if (link->session == nullptr || link->is_busy) return;
-      link->close();
-      if (const auto tell = std::exchange(link->on_lost, nullptr)) tell();
-    });
-  }
+void NodeProcess::wake_for_lost_links() {
+  if (notice_lost_links()) wakes_at_ = world.now;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation
+
+namespace simulation = orchestrator::simulation;
 
 // Each reading takes a nanosecond, so that two events never have the same time.
 extern "C" int clock_gettime(clockid_t clock, timespec* time) noexcept {
@@ -101,7 +83,7 @@ extern "C" int epoll_ctl(int /*poll*/, int /*operation*/, int /*descriptor*/, ep
 }
 
 extern "C" int epoll_wait(int /*poll*/, epoll_event* /*events*/, int /*capacity*/, int timeout_ms) {
-  auto& process = simulation::NodeProcess::current();
+  auto& process = *simulation::running_process;
   if (timeout_ms > 0) process.suspend(process.world.now + simulation::Time(timeout_ms));
   return 0;
 }
@@ -109,7 +91,7 @@ extern "C" int epoll_wait(int /*poll*/, epoll_event* /*events*/, int /*capacity*
 // The detector's bare sockets only ask whether a port is closed. No packet is sent.
 extern "C" int connect(int /*socket*/, const sockaddr* address, socklen_t /*size*/) {
   using simulation::Contact;
-  const auto& process = simulation::NodeProcess::current();
+  const auto& process = *simulation::running_process;
   const auto server = simulation::server_at(inet_ntoa(reinterpret_cast<const sockaddr_in*>(address)->sin_addr));
   const auto way = process.world.contact(process.host, server);
   errno = way == Contact::refused ? ECONNREFUSED : way == Contact::silent ? EINPROGRESS : ETIMEDOUT;

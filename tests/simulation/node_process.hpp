@@ -4,31 +4,18 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "world/world.hpp"
+#include "client_host.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 // From now on the clocks, the random device and connect() of this program are those of the world, and starting a thread
 // fails the run. It cannot be undone, so each run has an operating system process of its own.
 void enter_virtual_system(World& world, std::uint32_t seed);
 
-// One connection, as its client sees it.
-struct Link {
-  std::shared_ptr<Session> session{};  // null once it is closed
-  bool is_busy = false;
-  Time liveness_interval{};
-  std::function<void()> on_lost{};
-
-  void close();
-};
-
 // A process that is killed or frozen is simply not run, so it never notices. It must therefore never be destroyed.
-class NodeProcess {
+class NodeProcess : public ClientHost {
  public:
-  NodeProcess(World& its_world, Host its_host) : world(its_world), host(its_host) {}
-
-  // The one whose code is running.
-  [[nodiscard]] static NodeProcess& current();
+  NodeProcess(World& its_world, Host its_host) : ClientHost{its_world, its_host} {}
 
   // Runs its handlers until it would wait.
   void run();
@@ -38,16 +25,13 @@ class NodeProcess {
   void post(std::function<void()> work);
   // An exception of the task is thrown by run().
   void spawn(boost::asio::awaitable<void> task);
-  // Tells idle sessions that their server has closed the connection.
-  void notice_lost_links();
+  // Runs soon if notice_lost_links() has posted anything.
+  void wake_for_lost_links();
 
-  World& world;
-  const Host host;
   boost::asio::io_context context{1};
-  std::vector<std::shared_ptr<Link>> links;
 
  private:
   Time wakes_at_{};
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

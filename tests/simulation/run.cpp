@@ -14,7 +14,7 @@
 #include "site_judge.hpp"
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 using namespace std::chrono_literals;
 
@@ -404,4 +404,4 @@ Outcome ChildRun::outcome() const {
   return outcome;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -5,7 +5,7 @@
 
 #include "schedule.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 struct Outcome {
   // The first violation of each invariant, by its name. The names of documented limits begin with "exception:", those
@@ -35,4 +35,4 @@ class ChildRun {
   return ChildRun(schedule, timeline).outcome();
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

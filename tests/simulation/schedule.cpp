@@ -9,7 +9,7 @@
 
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 namespace {
 
 // One letter for each target: "s" is a server, and "h" a server or a node.
@@ -396,4 +396,4 @@ Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& f
   }
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

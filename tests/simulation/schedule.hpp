@@ -3,7 +3,7 @@
 
 #include "world/world.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 struct Action {
   std::string verb;
@@ -46,4 +46,4 @@ inline constexpr std::array<std::string_view, 3> modes{"wait", "lose", "undeclar
 // Removes events, actions and servers, and rounds delays, for as long as the result still fails.
 [[nodiscard]] Schedule shrink(Schedule schedule, const std::function<bool(const Schedule&)>& fails);
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

@@ -5,7 +5,7 @@
 
 #include "world/text.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 void SiteJudge::committed(Host server, const Transaction& transaction) {
   // A replica had acknowledged it before its master was replaced.
@@ -25,4 +25,4 @@ void SiteJudge::committed(Host server, const Transaction& transaction) {
   committed_at_ = world_.now;
 }
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

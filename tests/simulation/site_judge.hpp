@@ -3,7 +3,7 @@
 
 #include "world/world.hpp"
 
-namespace simulation {
+namespace orchestrator::simulation {
 
 class SiteJudge {
  public:
@@ -22,4 +22,4 @@ class SiteJudge {
   Time committed_at_{};
 };
 
-}  // namespace simulation
+}  // namespace orchestrator::simulation

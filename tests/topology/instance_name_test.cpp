@@ -1,5 +1,5 @@
 // Spellings of names, and how well a text fits one.
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 #include <vector>
 

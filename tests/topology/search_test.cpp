@@ -1,5 +1,5 @@
 // Searching and finding instances; cluster summaries.
-#include "topology/search.hpp"
+#include "topology/detail/search.hpp"
 
 #include "catch.hpp"
 #include "fleet.hpp"

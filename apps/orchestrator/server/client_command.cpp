@@ -14,7 +14,7 @@
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
 #include "client/server_program.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "server/temporary_server.hpp"
 
 namespace orchestrator {

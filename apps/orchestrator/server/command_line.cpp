@@ -11,7 +11,7 @@
 #include <functional>
 #include <optional>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 namespace {

@@ -11,9 +11,9 @@
 #include <iostream>
 #include <sstream>
 
+#include "orchestrator/detail/text.hpp"
 #include "orchestrator/settings.hpp"
 #include "orchestrator/setup.hpp"
-#include "orchestrator/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

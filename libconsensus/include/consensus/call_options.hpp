@@ -40,22 +40,6 @@ struct JoinOptions {
   TimePoint deadline = TimePoint::max();
 };
 
-// Any number of addresses in braces, or a list of them that has a name.
-class AddressesInBraces {
- public:
-  template <std::convertible_to<std::string>... Address>
-  AddressesInBraces(Address&&... addresses) {
-    addresses_.reserve(sizeof...(addresses));
-    (addresses_.emplace_back(std::forward<Address>(addresses)), ...);
-  }
-  AddressesInBraces(const std::vector<std::string>& addresses) : addresses_(addresses) {}
-
-  operator std::vector<std::string>() && { return std::move(addresses_); }
-
- private:
-  std::vector<std::string> addresses_;
-};
-
 // The changes need a name: {.changes = changes}.
 struct ConfigurationChangeView {
   Transition transition = Transition::automatic;

@@ -167,20 +167,14 @@ class Node {
   // Makes a blank node a member of the group that one of the addresses belongs to; comes back when it is one. Repeats
   // until the deadline, so seeds may still be starting. A node that is a member already only remembers them, for the
   // day when it finds nobody where its log says.
-  template <std::convertible_to<std::vector<std::string>> Addresses = AddressesInBraces>
-  [[nodiscard]] boost::asio::awaitable<Result<void>> join(Addresses seeds, JoinOptions options = {}) {
-    return join_group(std::move(seeds), options);
-  }
+  [[nodiscard]] boost::asio::awaitable<Result<void>> join(std::vector<std::string> seeds, JoinOptions options = {});
   // For nodes that are all given the same list of addresses, their own among them, and find out by themselves: when one
   // of them belongs to a group already, the others join it; otherwise the first in alphabetical order founds it once
   // all of the list are there, blank, and in this call or between two of them. It waits for all, because one that is
   // away may keep what the others have lost (docs/develop/decisions/0018); Errc::timeout names those it waits for. A
   // blank node that knows it has lost its log must not form a group, but join() one. On a node that is not blank it is
   // join().
-  template <std::convertible_to<std::vector<std::string>> Addresses = AddressesInBraces>
-  [[nodiscard]] boost::asio::awaitable<Result<void>> form(Addresses nodes, JoinOptions options = {}) {
-    return form_group(std::move(nodes), options);
-  }
+  [[nodiscard]] boost::asio::awaitable<Result<void>> form(std::vector<std::string> nodes, JoinOptions options = {});
 
   // Comes back when the command is applied here, or at the leader it was forwarded to. Errc::corrupt, at once, where
   // the only voter's log is damaged; so do reads and changes.
@@ -213,8 +207,6 @@ class Node {
   [[nodiscard]] boost::asio::awaitable<void> stop();
 
  private:
-  boost::asio::awaitable<Result<void>> join_group(std::vector<std::string> seeds, JoinOptions options);
-  boost::asio::awaitable<Result<void>> form_group(std::vector<std::string> nodes, JoinOptions options);
   boost::asio::awaitable<Result<Applied>> propose_command(std::string command, ProposeOptions options);
   boost::asio::awaitable<Result<Index>> change_members(ConfigurationChange change, TimePoint deadline);
 

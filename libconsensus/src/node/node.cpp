@@ -32,11 +32,11 @@ boost::asio::awaitable<Result<void>> Node::bootstrap() {
   return running_->bootstrap();
 }
 
-boost::asio::awaitable<Result<void>> Node::join_group(std::vector<std::string> seeds, JoinOptions options) {
+boost::asio::awaitable<Result<void>> Node::join(std::vector<std::string> seeds, JoinOptions options) {
   return running_->join(std::move(seeds), options);
 }
 
-boost::asio::awaitable<Result<void>> Node::form_group(std::vector<std::string> nodes, JoinOptions options) {
+boost::asio::awaitable<Result<void>> Node::form(std::vector<std::string> nodes, JoinOptions options) {
   return running_->form(std::move(nodes), options);
 }
 

@@ -49,9 +49,10 @@ std::ostream& operator<<(std::ostream& out, const std::same_as<Error> auto& erro
   return {make_error_code(code), std::move(context)};
 }
 
-// True when the same call may succeed later without anybody changing anything. A write whose outcome is unknown is
-// retryable in this sense, but one guarded by a version may then conflict with itself: read before writing again.
+// True when nothing has happened, and the same call may succeed later.
 [[nodiscard]] bool is_retryable(const Error& error) noexcept;
+// The same, or its outcome is unknown. Repeat only a call that may take effect twice, such as a read.
+[[nodiscard]] bool is_transient(const Error& error) noexcept;
 // True when a write may or may not have taken effect; false means that it certainly did not.
 [[nodiscard]] bool is_outcome_unknown(const Error& error) noexcept;
 [[nodiscard]] bool is_not_found(const Error& error) noexcept;

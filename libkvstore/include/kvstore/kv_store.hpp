@@ -116,9 +116,10 @@ class KvStore : public StoreOperations {
     return operations().remove(std::move(removal), deadline);
   }
 
-  // In braces {"key", "value"} is a Put; Delete and Check need a name: {{"a", "1"}, check}.
-  [[nodiscard]] boost::asio::awaitable<Result<void>> transact(TransactionInBraces transaction, Deadline deadline) {
-    return operations().transact(std::move(transaction), deadline);
+  // In braces {"key", "value"} is a Put; others name their type: {{"a", "1"}, Delete{"b"}}.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> transact(std::initializer_list<OperationInBraces> transaction,
+                                                              Deadline deadline) {
+    return operations().transact(Transaction(transaction.begin(), transaction.end()), deadline);
   }
   template <std::convertible_to<Transaction> Operations = Transaction>
   [[nodiscard]] boost::asio::awaitable<Result<void>> transact(Operations transaction, Deadline deadline) {

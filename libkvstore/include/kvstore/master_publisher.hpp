@@ -104,8 +104,8 @@ class MasterPublisher {
 
   // Clusters without an alias are left out. One that cannot be published (no host, a key no store takes, a key that
   // an earlier cluster of the same call has) fails by itself. The publisher outlives the call.
-  [[nodiscard]] boost::asio::awaitable<PublishReport> publish(MastersInBraces masters) {
-    return publish_all(std::move(masters));
+  [[nodiscard]] boost::asio::awaitable<PublishReport> publish(std::initializer_list<ClusterMasterView> masters) {
+    return publish_all(std::vector<ClusterMaster>(masters.begin(), masters.end()));
   }
   template <std::convertible_to<std::vector<ClusterMaster>> Masters = std::vector<ClusterMaster>>
   [[nodiscard]] boost::asio::awaitable<PublishReport> publish(Masters masters) {

@@ -27,7 +27,7 @@ Result<net::HttpServer> make_server(const std::string& endpoint, const TlsOption
 
 // Whether another member may do what this one did not. Every code but outcome_unknown says that nothing was written.
 bool is_members_own_trouble(const Error& error) {
-  return is_retryable(error) && !is_outcome_unknown(error) && !is_conflict(error);
+  return is_retryable(error) && !is_conflict(error);
 }
 
 Error about(const std::string& where, std::string_view what, const Error& error) {

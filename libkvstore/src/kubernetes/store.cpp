@@ -164,7 +164,7 @@ awaitable<Result<SliceStore::Json>> SliceStore::prepare(const Slice& slice, cons
     const auto service = co_await read(std::move(path), deadline);
     current = service ? slice.empty_slice(*service) : service;
     // The operator can correct the Service, so the publisher should try again.
-    if (!current && !is_retryable(current.error())) co_return make_error(Errc::store_failed, current.error().context);
+    if (!current && !is_transient(current.error())) co_return make_error(Errc::store_failed, current.error().context);
   } else if (current) {
     if (const auto valid = slice.entries(*current); !valid) co_return valid.error();
   }

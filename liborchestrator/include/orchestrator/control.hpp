@@ -16,7 +16,9 @@
 
 #include "orchestrator/control_error.hpp"
 #include "orchestrator/control_types.hpp"
+#include "orchestrator/events.hpp"
 #include "orchestrator/group_types.hpp"
+#include "orchestrator/operation_types.hpp"
 #include "topology/durability.hpp"
 #include "topology/operations/request.hpp"
 #include "topology/supervisor/order.hpp"
@@ -44,7 +46,11 @@ struct ProtectOptions {
 // caller's executor; the Control and that executor must exist until then.
 //
 // Cancellation: Asio's terminal cancellation ends a call at once, with outcome_unknown if it changes something and
-// unavailable otherwise. The leader finishes what it has begun.
+// unavailable otherwise. The leader finishes what it has begun; abort() stops an operation.
+//
+// Ids: an operation or a drain may be given an id of up to 100 letters, digits and "._:-". A call with an id that is in
+// use does nothing, and returns the result of the first call, waiting for it if necessary. It can therefore be repeated
+// after any error. It is an invalid_argument if its arguments differ.
 //
 // Errors of every call: invalid_argument, access_denied, and unavailable after up to 5 s without a leader. Of every
 // call that changes something: outcome_unknown; such a request is never sent twice. Further errors are listed below.
@@ -88,6 +94,12 @@ class Control {
   // Returns when something has changed since the cursor was given, or without topics after the timeout. With an empty
   // cursor, and after an election, all topics have changed. It occupies one of ClientOptions::concurrent_calls.
   Pending<Changes> watch(std::string_view cursor, std::chrono::milliseconds timeout);
+  // The events of one cluster or of all since the revision. Returns as soon as there is one, or without any after the
+  // timeout. An empty revision returns the present one at once. The group stores the events, so a revision stays valid
+  // after an election. It occupies one of ClientOptions::concurrent_calls.
+  // Errors: not_found, also if the revision is more than 100,000 events old or precedes a restore; read the state again
+  // then. refused until all nodes are of release 0.8.
+  Pending<Events> events(std::string_view revision, std::chrono::milliseconds timeout, std::string_view cluster = {});
 
   // There is a Report only if the operation took effect; Report::errors and Report::replicas list the parts that
   // failed. Its members for the supervisor's own use are not filled in. A takeover is refused unless Request::instance
@@ -110,24 +122,38 @@ class Control {
     return act(action, ActionMode::dry_run);
   }
   // A takeover from the cluster's current master. Errors: those of run().
-  Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {});
+  Pending<topology::operations::Report> switchover(std::string_view cluster, const SwitchoverOptions& options = {},
+                                                   OnStep on_step = {});
   // The cluster's master, and each successor, replicates from a server outside the cluster, which is given as
   // "host:port". Errors of these three: those of run().
   Pending<topology::operations::Report> set_source(std::string_view cluster, std::string_view source,
-                                                   const SourceOptions& options = {});
+                                                   const SourceOptions& options = {}, OnStep on_step = {});
   Pending<topology::operations::Report> remove_source(std::string_view cluster, const SourceOptions& options = {});
   // Makes a standby writable. The master of the other site must be read-only, and have nothing that the standby lacks.
   // orchestrator/switch_site.hpp has the whole change of site.
-  Pending<topology::operations::Report> promote(std::string_view cluster, const SourceOptions& options = {});
+  Pending<topology::operations::Report> promote(std::string_view cluster, const SourceOptions& options = {},
+                                                OnStep on_step = {});
   // The operations and drains that have not ended, with their steps so far. Each request has only its operation,
-  // instance and tag.
+  // instance, tag and id.
   Pending<std::vector<topology::supervisor::RunningOperation>> running();
+  // The operations and drains that operators have asked for within AuditPurgeDays, of one cluster or of all. The newest
+  // first, 20 on a page. Errors of these four: not_found; refused until all nodes are of release 0.8.
+  Pending<std::vector<OperationSummary>> operations(std::string_view cluster = {}, unsigned page = 0);
+  // With its report. These three need the role operator.
+  Pending<OperationSummary> operation(std::string_view id);
+  // Returns when it has ended, also under another leader. The callback is that of run().
+  Pending<OperationSummary> follow(std::string_view id, OnStep on_step = {});
+  // Has an operation undo its changes, or a drain stop after its present step, and follows it. Its state is `done` if
+  // it has ended first. Errors: refused if that is no longer safe; the operation then goes on.
+  Pending<OperationSummary> abort(std::string_view id);
 
   // Returns when the servers can be stopped: the master role, replicas and published clients have moved away. After an
   // error the finished steps remain, and the call can be repeated. Errors: not_found, refused, failed.
-  Pending<DrainReport> drain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
+  Pending<DrainReport> drain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {},
+                             OnStep on_step = {});
   // Returns when they have their earlier state and have caught up. Errors: the same.
-  Pending<DrainReport> undrain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {});
+  Pending<DrainReport> undrain(const std::vector<topology::InstanceKey>& servers, const DrainOptions& options = {},
+                               OnStep on_step = {});
   // The same for all servers of a data center.
   Pending<DrainReport> drain_data_center(std::string_view name, const DrainOptions& options = {});
   Pending<DrainReport> undrain_data_center(std::string_view name, const DrainOptions& options = {});

@@ -35,6 +35,9 @@ struct InstanceSummary {
   std::vector<std::string> problems{};  // "not_replicating", "replication_lag" …
   bool is_semi_sync_source = false;     // these two are in effect, not only enabled
   bool is_semi_sync_replica = false;
+  // At the last probe. The set is gtid_executed, or MariaDB's gtid_current_pos; see topology::TransactionSet::parse().
+  std::string executed_gtids{};
+  topology::BinlogCoordinates binary_log_position{};
 };
 
 struct AnnotationSummary {
@@ -103,6 +106,8 @@ struct SwitchoverOptions {
   std::vector<std::string> allow;
   std::optional<std::string> channel;
   std::string tag;
+  std::string id;
+  std::string expected_topology;
 };
 
 // For set_source(), remove_source() and promote().
@@ -116,6 +121,8 @@ struct SourceOptions {
   bool accept_data_loss = false;
   std::vector<std::string> allow;
   std::string tag;
+  std::string id;
+  std::string expected_topology;
 };
 
 // A recovery that has succeeded or, in a dry run, would.

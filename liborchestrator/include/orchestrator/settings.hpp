@@ -31,6 +31,7 @@ struct SettingsError {
   }
   friend bool is_retryable(const SettingsError&) noexcept { return false; }
   friend bool is_outcome_unknown(const SettingsError&) noexcept { return false; }
+  friend bool operator==(const SettingsError&, const SettingsError&) = default;
 
   // Makes SettingsResult::value() throw std::system_error.
   [[noreturn]] friend void throw_exception_from_error(const SettingsError& error, const boost::source_location&) {

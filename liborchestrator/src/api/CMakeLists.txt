@@ -23,7 +23,9 @@ add_library(orchestrator_api STATIC
   cluster_health.cpp
   control/acknowledgements.cpp
   control/annotations.cpp
+  control/confirmation.cpp
   control/drains.cpp
+  control/events.cpp
   control/execute.cpp
   control/fleet.cpp
   control/group.cpp
@@ -32,6 +34,8 @@ add_library(orchestrator_api STATIC
   control/new_members.cpp
   control/protection.cpp
   control/operation_order.cpp
+  control/operation_history.cpp
+  control/operation_record.cpp
   control/pools.cpp
   control/predictions.cpp
   control/recoveries.cpp

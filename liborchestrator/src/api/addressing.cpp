@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "orchestrator/text.hpp"
-#include "topology/instance_name.hpp"
+#include "orchestrator/detail/text.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -8,7 +8,7 @@
 #include "api/group_json.hpp"
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 
 namespace orchestrator::api {
 namespace {

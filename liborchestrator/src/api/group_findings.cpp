@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -9,7 +9,7 @@
 #include "api/addressing.hpp"
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {

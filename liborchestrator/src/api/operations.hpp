@@ -22,6 +22,9 @@ class Operations {
   virtual boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, RunMode mode) = 0;
   [[nodiscard]] virtual std::vector<topology::supervisor::RunningOperation> running() const = 0;
+  // See topology::Supervisor.
+  [[nodiscard]] virtual topology::Result<void> abort(const std::string& id, const std::string& reason) = 0;
+  virtual boost::asio::awaitable<topology::Result<std::set<std::string>>> journaled_ids() = 0;
   // See topology::Supervisor::what_if(). Errors: this node does not lead.
   using WhatIf = topology::Result<std::vector<topology::supervisor::WhatIf>>;
   virtual boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) = 0;

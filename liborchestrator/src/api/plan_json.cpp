@@ -2,7 +2,7 @@
 #include "api/plan_json.hpp"
 
 #include "api/objects.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "wire/write.hpp"
 
 namespace orchestrator::api {
@@ -62,6 +62,7 @@ std::string running_json(const std::vector<topology::supervisor::RunningOperatio
   out.begin_array();
   for (const auto& [request, steps] : operations) {
     out.begin_object().key("Tag").text(request.tag).key("Operation").text(request.operation);
+    out.key("Id").text(request.id);
     write_key(out.key("Key"), request.instance);
     wire::write(out.key("Steps"), steps);
     out.end_object();

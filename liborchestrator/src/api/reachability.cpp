@@ -8,7 +8,7 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <vector>
 
-#include "topology/mysql/host_book.hpp"
+#include "topology/detail/host_book.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "api/objects.hpp"
 #include "shared/json_writer.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/text.hpp"
 #include "views/analysis_json.hpp"
 

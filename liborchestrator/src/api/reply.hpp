@@ -17,6 +17,7 @@ struct Reply {
   std::string refusal{};                 // its stable name
   std::string report{};                  // JSON; of an operation or a recovery
   bool is_secret = false;                // must not be cached
+  std::string topology_version{};        // of a dry run; see control/confirmation.hpp
 
   [[nodiscard]] static Reply done(std::string message, std::string details = "null");
   [[nodiscard]] static Reply data(std::string json);

@@ -12,6 +12,7 @@ std::string finish_reply(JsonWriter& out, const Reply& reply) {
   if (!reply.refusal.empty()) out.key("refusal").text(reply.refusal);
   if (reply.error) out.key("kind").text(name_of(*reply.error));
   if (!reply.report.empty()) out.key("report").raw(reply.report);
+  if (!reply.topology_version.empty()) out.key("topology").text(reply.topology_version);
   return out.end_object().take();
 }
 

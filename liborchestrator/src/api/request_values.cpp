@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {

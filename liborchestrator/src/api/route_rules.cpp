@@ -9,7 +9,7 @@
 #include "api/request_values.hpp"
 #include "api/route_table.hpp"
 #include "api/token_scope.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -19,6 +19,7 @@ enum class RuleKind {
   fleet_wide,      // the role operator, without a cluster pattern: it affects other clusters than the path names
   recovery,        // as usual; the handler implements dry-run and HEAD
   server_list,     // as usual; the handler implements dry-run, and checks the clusters of the servers in its arguments
+  by_id,           // as usual; the handler checks the cluster of the operation that the path names
   administration,  // the role admin
   session,         // logs in or out
 };
@@ -32,13 +33,14 @@ struct RouteRule {
   std::optional<std::string_view> parameters{};
 };
 
-constexpr std::string_view drain_parameters = "allow instances dc owner duration timeout tag";
+constexpr std::string_view drain_parameters = "allow instances dc owner duration timeout tag id expectedTopology";
 
 // For what scripts send every few minutes, and for what changes neither a server nor how it is recovered.
 constexpr std::string_view not_audited;
 
 // A route that acts and is not listed needs the role operator, implements dry-run, and audits under its own name.
 constexpr auto route_rules = std::to_array<RouteRule>({
+    {"abort-operation", RuleKind::by_id, "abort-operation", ""},
     {"access-token", RuleKind::administration, "access-token"},
     {"ack-all-recoveries", RuleKind::usual, "ack-recovery"},
     {"ack-errant-transactions", RuleKind::usual, "ack-errant-transactions", "comment"},
@@ -66,6 +68,7 @@ constexpr auto route_rules = std::to_array<RouteRule>({
     {"logout", RuleKind::session, "access-token"},
     {"make-master", RuleKind::recovery, "recover"},
     {"node-reload", RuleKind::administration, not_audited, ""},
+    {"operation", RuleKind::by_id, not_audited},
     {"pause", RuleKind::usual, "pause", "reason duration owner"},
     // The server learns the passwords of the nodes' accounts.
     {"prepare-replica", RuleKind::administration, "prepare-replica",
@@ -231,7 +234,7 @@ http::Route RouteTable::checked(std::string_view signature, http::Route route) c
   auto handler = with_checks(services_, checks, std::move(route.handler));
   if (route.scope == http::Scope::cluster) {
     handler = within_token_scope(services_, std::move(handler));
-  } else if (rule.kind == RuleKind::server_list) {
+  } else if (rule.kind == RuleKind::server_list || rule.kind == RuleKind::by_id) {
     route.scope = http::Scope::cluster;
   }
   route.handler = after_look_up(signature, std::move(handler));

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -180,6 +181,12 @@ struct ApiServices {
     std::size_t ended = 0;
   };
   std::shared_ptr<ProtectionChanges> protection_changes = std::make_shared<ProtectionChanges>();
+  // The ids of the requests that this node is answering; see control/operation_record.hpp. Never null.
+  struct OperationIds {
+    std::set<std::string> locked;
+    std::set<std::string> aborted;
+  };
+  std::shared_ptr<OperationIds> operation_ids = std::make_shared<OperationIds>();
 };
 
 }  // namespace orchestrator::api

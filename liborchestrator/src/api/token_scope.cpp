@@ -35,7 +35,10 @@ bool is_within_clusters(const Call& call, const http::PathParameters& parameters
 
 boost::asio::awaitable<bool> covers_request(const Call& call, const RequestContext& context) {
   auto parameters = context.parameters;
-  if (parameters.all().empty()) parameters.add("clusterHint", query_value(context, "cluster"));
+  if (parameters.all().empty() || takes_cluster_in_query(context.request.path)) {
+    parameters = {};
+    parameters.add("clusterHint", query_value(context, "cluster"));
+  }
   state::RecoveryQuery query;
   if (parameters.has("uid")) {
     query.uid = parameters["uid"];
@@ -80,7 +83,8 @@ bool names_cluster(std::string_view pattern) {
 }
 
 bool takes_cluster_in_query(std::string_view path) {
-  return path.ends_with("/api/cluster-pool-instances") || path.ends_with("/api/v3/audit");
+  return path.ends_with("/api/cluster-pool-instances") || path.ends_with("/api/v3/audit") ||
+         path.ends_with("/api/v3/event-log") || path.ends_with("/api/v3/operation-history");
 }
 
 http::Handler within_token_scope(std::shared_ptr<const ApiServices> services, http::Handler handler) {

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <boost/json/serialize.hpp>
+#include <chrono>
 #include <type_traits>
 
 #include "client/results.hpp"
 #include "shared/http_encoding.hpp"
+#include "shared/long_poll.hpp"
 
 namespace orchestrator::client::calls {
 
@@ -32,6 +34,27 @@ Control::Pending<T> perform(Control& control, Prepared request) {
   }
   co_return result;
 }
+
+// The time that is left of a long poll. The leader holds one request for a short time only.
+class Countdown {
+ public:
+  explicit Countdown(std::chrono::milliseconds timeout) : timeout_(timeout), left_(std::max(timeout, {})) {}
+
+  [[nodiscard]] std::string parameter() const { return "wait=" + std::to_string(left_.count()); }
+
+  // After an answer without news; false when the time is up. The leader's wait counts even if it took less time here,
+  // as in a simulated cluster.
+  [[nodiscard]] bool goes_on() {
+    const auto elapsed = std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - start_);
+    left_ = std::min(left_ - longest_wait, timeout_ - elapsed);
+    return left_.count() > 0;
+  }
+
+ private:
+  std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  std::chrono::milliseconds timeout_;
+  std::chrono::milliseconds left_;
+};
 
 inline ControlRequest reading(const std::string& what, std::string_view cluster = {}) {
   return {cluster.empty() ? what : "clusters/" + percent_encode(cluster) + "/" + what};

@@ -10,7 +10,7 @@
 #include "client/exchange.hpp"
 #include "client/leader.hpp"
 #include "client/results.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 namespace {

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "client/calls.hpp"
+#include "client/step_callback.hpp"
 #include "topology/operations/table.hpp"
 
 namespace orchestrator {
@@ -55,6 +56,11 @@ ControlRequest long_action(std::string path, json::object body, const Options& o
   if (options.force) body["force"] = true;
   if (options.accept_data_loss) body["acceptDataLoss"] = true;
   if (!options.allow.empty()) body["allow"] = boost::algorithm::join(options.allow, ",");
+  if constexpr (requires { options.id; }) {
+    if (!options.tag.empty()) body["tag"] = options.tag;
+    if (!options.id.empty()) body["id"] = options.id;
+    if (!options.expected_topology.empty()) body["expectedTopology"] = options.expected_topology;
+  }
   return {.path = std::move(path), .body = json::serialize(body), .changes = !is_dry_run, .takes_long = true};
 }
 
@@ -67,7 +73,6 @@ std::string key_list(const std::vector<InstanceKey>& servers) {
 Prepared drain_request(std::string path, const char* selector, std::string_view selected, const DrainOptions& options) {
   json::object body{{selector, selected},
                     {"owner", options.owner},
-                    {"tag", options.tag},
                     {"duration", std::to_string(options.duration.count()) + "s"},
                     {"timeout", std::to_string(options.timeout.count()) + "s"}};
   return long_action(std::move(path), std::move(body), options, options.dry_run);
@@ -76,7 +81,6 @@ Prepared drain_request(std::string path, const char* selector, std::string_view 
 Prepared cluster_operation(const std::string& name, std::string_view cluster, json::object body,
                            const SourceOptions& options) {
   if (cluster.empty()) return bad_argument(name + " needs a cluster");
-  if (!options.tag.empty()) body["tag"] = options.tag;
   return long_action("cluster-operations/" + name + "/" + percent_encode(cluster), std::move(body), options,
                      options.dry_run);
 }
@@ -93,13 +97,29 @@ Prepared operation_request(const operations::Request& request, bool is_dry_run) 
   if (row->kind == operations::Kind::takeover) body["expectedMaster"] = request.instance.to_string();
   if (!request.value.empty()) body["value"] = request.value;
   if (request.channel) body["channel"] = *request.channel;
-  if (!request.tag.empty()) body["tag"] = request.tag;
   auto path = "operations/" + std::string(row->name) + segments_of(request.instance);
   if (request.destination) path += segments_of(*request.destination);
   auto prepared = long_action(std::move(path), std::move(body), request, is_dry_run);
   prepared.changes = prepared.changes && row->changes_servers();
   prepared.is_rebuild = row->name == "rebuild";
   return prepared;
+}
+
+Prepared switchover_request(std::string_view cluster, const SwitchoverOptions& options) {
+  if (cluster.empty()) return bad_argument("a switchover needs a cluster");
+  json::object body;
+  if (!options.expected_master.empty()) body["expectedMaster"] = options.expected_master;
+  if (options.channel) body["channel"] = *options.channel;
+  const auto path =
+      "switchover/" + percent_encode(cluster) + (options.candidate ? segments_of(*options.candidate) : "");
+  return long_action(path, std::move(body), options, options.dry_run);
+}
+
+// `prepare` makes the request of the options.
+template <class T, class Options>
+Control::Pending<T> perform_with_steps(Control& control, Options options, Control::OnStep on_step, auto prepare) {
+  options.tag = client::tag_for(options.tag, on_step);
+  return client::with_progress(control, perform<T>(control, prepare(options)), options.tag, std::move(on_step));
 }
 
 }  // namespace
@@ -179,29 +199,33 @@ Control::Pending<operations::Report> Control::dry_run(const operations::Request&
   return perform<operations::Report>(*this, operation_request(request, true));
 }
 
-Control::Pending<operations::Report> Control::switchover(std::string_view cluster, const SwitchoverOptions& options) {
-  if (cluster.empty()) return perform<operations::Report>(*this, bad_argument("a switchover needs a cluster"));
-  json::object body;
-  if (!options.expected_master.empty()) body["expectedMaster"] = options.expected_master;
-  if (options.channel) body["channel"] = *options.channel;
-  if (!options.tag.empty()) body["tag"] = options.tag;
-  const auto path =
-      "switchover/" + percent_encode(cluster) + (options.candidate ? segments_of(*options.candidate) : "");
-  return perform<operations::Report>(*this, long_action(path, std::move(body), options, options.dry_run));
+Control::Pending<operations::Report> Control::run(const operations::Request& request, OnStep on_step) {
+  return perform_with_steps<operations::Report>(*this, request, std::move(on_step),
+                                                [](const auto& tagged) { return operation_request(tagged, false); });
+}
+
+Control::Pending<operations::Report> Control::switchover(std::string_view cluster, const SwitchoverOptions& options,
+                                                         OnStep on_step) {
+  return perform_with_steps<operations::Report>(*this, options, std::move(on_step),
+                                                std::bind_front(switchover_request, cluster));
 }
 
 Control::Pending<operations::Report> Control::set_source(std::string_view cluster, std::string_view source,
-                                                         const SourceOptions& options) {
+                                                         const SourceOptions& options, OnStep on_step) {
   const auto* const name = options.standby ? "set-standby-source" : "set-source";
-  return perform<operations::Report>(*this, cluster_operation(name, cluster, {{"value", source}}, options));
+  return perform_with_steps<operations::Report>(
+      *this, options, std::move(on_step),
+      std::bind_front(cluster_operation, name, cluster, json::object{{"value", source}}));
 }
 
 Control::Pending<operations::Report> Control::remove_source(std::string_view cluster, const SourceOptions& options) {
   return perform<operations::Report>(*this, cluster_operation("remove-source", cluster, {}, options));
 }
 
-Control::Pending<operations::Report> Control::promote(std::string_view cluster, const SourceOptions& options) {
-  return perform<operations::Report>(*this, cluster_operation("promote", cluster, {}, options));
+Control::Pending<operations::Report> Control::promote(std::string_view cluster, const SourceOptions& options,
+                                                      OnStep on_step) {
+  return perform_with_steps<operations::Report>(*this, options, std::move(on_step),
+                                                std::bind_front(cluster_operation, "promote", cluster, json::object()));
 }
 
 // This route also accepts a token for some clusters.
@@ -236,12 +260,16 @@ Control::Pending<std::vector<ClusterHealth>> Control::health(std::string_view cl
   return perform<std::vector<ClusterHealth>>(*this, reading("readiness", cluster));
 }
 
-Control::Pending<DrainReport> Control::drain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
-  return perform<DrainReport>(*this, drain_request("drain", "instances", key_list(servers), options));
+Control::Pending<DrainReport> Control::drain(const std::vector<InstanceKey>& servers, const DrainOptions& options,
+                                             OnStep on_step) {
+  return perform_with_steps<DrainReport>(*this, options, std::move(on_step),
+                                         std::bind_front(drain_request, "drain", "instances", key_list(servers)));
 }
 
-Control::Pending<DrainReport> Control::undrain(const std::vector<InstanceKey>& servers, const DrainOptions& options) {
-  return perform<DrainReport>(*this, drain_request("undrain", "instances", key_list(servers), options));
+Control::Pending<DrainReport> Control::undrain(const std::vector<InstanceKey>& servers, const DrainOptions& options,
+                                               OnStep on_step) {
+  return perform_with_steps<DrainReport>(*this, options, std::move(on_step),
+                                         std::bind_front(drain_request, "undrain", "instances", key_list(servers)));
 }
 
 Control::Pending<DrainReport> Control::drain_data_center(std::string_view name, const DrainOptions& options) {

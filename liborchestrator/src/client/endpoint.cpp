@@ -2,7 +2,7 @@
 #include "client/endpoint.hpp"
 
 #include "net/url.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

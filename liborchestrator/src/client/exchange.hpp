@@ -32,6 +32,8 @@ struct ControlRequest {
 class Exchange {
  public:
   [[nodiscard]] static boost::asio::awaitable<HttpOutcome> run(Control& control, const ControlRequest& request);
+  // For a Control that stands in front of another.
+  static void forward(Control& control, std::shared_ptr<Exchange> exchange) { control.send(std::move(exchange)); }
 
   Exchange(ControlRequest asked, std::stop_token canceled, std::function<void(HttpOutcome)> resume)
       : request(std::move(asked)), stop(std::move(canceled)), resume_(std::move(resume)) {}

@@ -14,19 +14,13 @@ ControlRequest member_action(std::string_view address, const char* name) {
   return action("group/members/" + percent_encode(address) + "/" + name);
 }
 
-// The leader holds one request for a short time only.
 Control::Pending<Changes> await_changes(Control& control, std::string cursor, std::chrono::milliseconds timeout) {
-  using std::chrono::milliseconds;
-  const auto start = std::chrono::steady_clock::now();
-  auto left = std::max(timeout, milliseconds(0));
-  while (true) {
-    auto request = reading("changes?cursor=" + percent_encode(cursor) + "&wait=" + std::to_string(left.count()));
+  for (Countdown countdown(timeout);;) {
+    auto request = reading("changes?cursor=" + percent_encode(cursor) + "&" + countdown.parameter());
     request.form = ControlRequest::Form::object;
     request.takes_long = true;
-    auto asking = perform<Changes>(control, request);
-    auto changes = co_await std::move(asking);
-    left = timeout - std::chrono::floor<milliseconds>(std::chrono::steady_clock::now() - start);
-    if (!changes || !changes->topics.empty() || left.count() <= 0) co_return changes;
+    auto changes = co_await perform<Changes>(control, request);
+    if (!changes || !changes->topics.empty() || !countdown.goes_on()) co_return changes;
   }
 }
 

@@ -126,7 +126,11 @@ void decode(const json::value& from, InstanceSummary& instance) {
           topology::parse_promotion_rule(text_at(from, "PromotionRule")).value_or(topology::PromotionRule::neutral),
       .problems = texts_at(from, "Problems"),
       .is_semi_sync_source = flag_at(from, "SemiSyncMasterStatus"),
-      .is_semi_sync_replica = flag_at(from, "SemiSyncReplicaStatus")};
+      .is_semi_sync_replica = flag_at(from, "SemiSyncReplicaStatus"),
+      .executed_gtids = text_at(from, "ExecutedGtidSet")};
+  const auto& position = field(from, "SelfBinlogCoordinates");
+  instance.binary_log_position.file = text_at(position, "LogFile");
+  instance.binary_log_position.position = number_at(position, "LogPos").value_or(0);
   if (const auto& lag = from.at("ReplicationLagSeconds"); flag_at(lag, "Valid")) {
     instance.lag = std::chrono::seconds(lag.at("Int64").as_int64());
   }
@@ -214,6 +218,7 @@ void decode(const json::value& from, ClusterExplanation& explanation) {
 
 void decode(const json::value& from, DrainReport& report) {
   wire::read(from.at("report"), report);
+  report.topology_version = text_at(from, "topology");
 }
 
 void decode(const json::value& from, ReplicaPlan& plan) {
@@ -233,12 +238,14 @@ void decode(const json::value& from, RecoverResult& result) {
 void decode(const json::value& from, topology::supervisor::RunningOperation& operation) {
   operation.request = {text_at(from, "Operation"), key_at(from, "Key").value_or(InstanceKey())};
   operation.request.tag = text_at(from, "Tag");
+  operation.request.id = text_at(from, "Id");
   decode(field(from, "Steps"), operation.steps);
 }
 
 void decode(const json::value& from, topology::operations::Report& report) {
   wire::read(from.at("report"), report);
   report.message = text_at(from, "message") + without_details(text_at(from, "title"), report);
+  report.topology_version = text_at(from, "topology");
 }
 
 }  // namespace orchestrator::client

@@ -27,6 +27,8 @@ void decode(const boost::json::value& from, ClusterExplanation& explanation);
 void decode(const boost::json::value& from, ClusterHealth& health);
 void decode(const boost::json::value& from, CreatedToken& token);
 void decode(const boost::json::value& from, DrainReport& report);
+void decode(const boost::json::value& from, Events& events);
+void decode(const boost::json::value& from, OperationSummary& operation);
 void decode(const boost::json::value& from, ReadinessSummary& readiness);
 void decode(const boost::json::value& from, RecoverResult& result);
 void decode(const boost::json::value& from, ReplicaPlan& plan);

@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 
 namespace orchestrator {

@@ -5,7 +5,7 @@
 #include <array>
 #include <unordered_map>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 
 namespace orchestrator {

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 
 #include "configuration/field.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

@@ -11,7 +11,7 @@
 
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 #include "topology/text.hpp"
 

@@ -6,7 +6,7 @@
 #include "configuration/credentials.hpp"
 #include "configuration/key.hpp"
 #include "configuration/text_file.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 namespace {

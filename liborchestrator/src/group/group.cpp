@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "group/participant.hpp"
+#include "shared/offloaded_calls.hpp"
 
 namespace orchestrator::group {
 
@@ -206,8 +207,12 @@ GroupEvents Group::Impl::forwarded_events() {
 asio::awaitable<void> Group::Impl::call(asio::awaitable<void> work) {
   const auto start = [this](auto resume, asio::awaitable<void> started) {
     auto on_end = [this, resume = std::move(resume)](const std::exception_ptr& thrown) mutable {
-      tell([resume = std::move(resume), thrown]() mutable { std::move(resume)(thrown); });
+      tell([resume = std::move(resume), thrown]() mutable {
+        --offloaded_calls;
+        std::move(resume)(thrown);
+      });
     };
+    ++offloaded_calls;
     asio::co_spawn(loop_, std::move(started), std::move(on_end));
   };
   return asio::async_initiate<decltype(asio::use_awaitable), void(std::exception_ptr)>(start, asio::use_awaitable,

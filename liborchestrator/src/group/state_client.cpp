@@ -39,6 +39,7 @@ asio::awaitable<state::Result<state::Answers>> StateClient::apply(std::vector<st
   if (!proposed) {
     co_return state::Error{proposed.error().code, proposed.error().context};
   }
+  on_applied();
   auto answers = state::decode_answers(*proposed);
   if (!answers) {
     co_return answers.error();

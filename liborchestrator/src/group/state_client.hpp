@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -57,6 +58,9 @@ class StateClient {
   [[nodiscard]] auto ask(Query query) {
     return copy_.ask(std::move(query));
   }
+
+  // Called when commands of apply() have taken effect. Must not block.
+  std::function<void()> on_applied = [] {};
 
  private:
   group::Group& group_;

@@ -11,7 +11,7 @@
 #include "hooks/hook_process.hpp"
 #include "hooks/placeholders.hpp"
 #include "logging/logged_tasks.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

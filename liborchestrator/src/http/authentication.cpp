@@ -15,7 +15,7 @@
 #include "http/target.hpp"
 #include "net/base64.hpp"
 #include "net/url.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "shared/http_encoding.hpp"
 #include "topology/detail/ascii.hpp"
 

@@ -9,7 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cstddef>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "http/request_origin.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {

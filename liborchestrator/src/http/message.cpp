@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "http/error.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 
 namespace orchestrator::http {

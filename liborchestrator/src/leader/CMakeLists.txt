@@ -4,6 +4,7 @@ add_library(orchestrator_leader STATIC
   configured_stores.cpp
   key_registry.cpp
   leader_services.cpp
+  master_events.cpp
   observation_log.cpp
   published_key_rows.cpp
   published_keys.cpp

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "leader/published_masters.hpp"
-#include "topology/mysql/host_book.hpp"
+#include "topology/detail/host_book.hpp"
 
 namespace orchestrator {
 

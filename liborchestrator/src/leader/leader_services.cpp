@@ -12,6 +12,7 @@
 #include "logging/logged_tasks.hpp"
 #include "net/wake_up.hpp"
 #include "recovery/hook_port.hpp"
+#include "recovery/lost_operations.hpp"
 #include "recovery/state_server.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/group_settings.hpp"
@@ -140,7 +141,11 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
       .reader_choice = [&operators = ports.operators](
                            const auto& replica) { return reader_choice(*operators.annotations(), replica); },
       .stream_replicas = [self] { return self->supervisor_->stream_replicas(); },
-      .is_standby = [self](const auto& cluster) { return self->supervisor_->is_standby(cluster); }};
+      .is_standby = [self](const auto& cluster) { return self->supervisor_->is_standby(cluster); },
+      .on_upkeep =
+          [self](const auto& topology) {
+            self->master_events_.record_changes(topology, self->publishing_settings_.is_replaced);
+          }};
   self->configuration_ = configuration;
   auto publishing = self->make_publishing();
   if (!publishing) {
@@ -162,13 +167,15 @@ LeaderServices::LeaderServices(const asio::any_io_executor& executor, const Lead
       probing_(probing),
       metrics_(ports.metrics),
       store_(ports.state, ports.operators),
-      hooks_(executor, hook_options(ports.metrics)) {}
+      hooks_(executor, hook_options(ports.metrics)),
+      master_events_(executor, ports.state) {}
 
 topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_executor& executor,
                                                            const Configuration& configuration,
                                                            const LeaderPorts& ports) {
   topology::SupervisorPorts result(store_);
   result.publish = [this](std::string alias, topology::InstanceKey master) -> asio::awaitable<topology::Result<void>> {
+    master_events_.record(*discovery_->topology(), alias, master);
     const auto seen = discovery_->observation(master);
     PublishedMaster published{std::move(alias), std::move(master), seen ? seen->address : ""};
     const auto report = co_await publishing_->submit(std::move(published));
@@ -289,6 +296,11 @@ asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configur
   const auto rows = co_await state_.ask(all_rows);
   if (!rows) {
     co_return rows.error();
+  }
+  const auto journaled = co_await supervisor_->journaled_ids();
+  const auto ended = journaled ? co_await end_lost_operations(state_, *journaled) : journaled.error();
+  if (!ended) {
+    co_return ended.error();
   }
   const auto known = memory->observations.size();
   discovery_->restore(std::move(*memory));

@@ -11,6 +11,7 @@
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
 #include "hooks/hook_runner.hpp"
+#include "leader/master_events.hpp"
 #include "leader/publishing.hpp"
 #include "leader/recorder.hpp"
 #include "recovery/replicated_store.hpp"
@@ -76,6 +77,7 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   Metrics& metrics_;
   ReplicatedStore store_;
   HookRunner hooks_;
+  MasterEvents master_events_;
   HookSettings hook_settings_;
   std::shared_ptr<const NodePorts> functions_;
   std::unique_ptr<Recorder> recorder_;

@@ -6,7 +6,7 @@
 #include "kvstore/replica_layout.hpp"
 #include "leader/address_cache.hpp"
 #include "leader/published_keys.hpp"
-#include "topology/replica_health.hpp"
+#include "topology/detail/replica_health.hpp"
 
 namespace orchestrator {
 

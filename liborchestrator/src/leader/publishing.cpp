@@ -211,6 +211,7 @@ asio::awaitable<void> Publishing::Impl::keep_up(Self self) {
     self->replica_health_.update(*picture, self->settings_.is_downtimed, std::chrono::system_clock::now(),
                                  self->settings_.reader_choice);
     self->check_client_paths(*picture);
+    self->settings_.on_upkeep(*picture);
     self->stores_.update();
     KeyRegistry::save_soon(self->registry_);
     // A fiftieth of the event loop, as far as the poll interval allows.

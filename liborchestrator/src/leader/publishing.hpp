@@ -15,7 +15,7 @@
 #include "kvstore/master_publisher.hpp"
 #include "leader/key_registry.hpp"
 #include "leader/published_masters.hpp"
-#include "topology/replica_health.hpp"
+#include "topology/detail/replica_health.hpp"
 #include "topology/topology.hpp"
 #include "views/store_status.hpp"
 
@@ -55,6 +55,8 @@ struct PublishingSettings {
   // Supervisor::stream_replicas(). May be empty.
   std::function<std::map<topology::ClusterId, topology::InstanceKey>()> stream_replicas{};
   std::function<bool(const topology::ClusterId&)> is_standby = [](const auto&) { return false; };
+  // Given the topology about once a second, which saves others from having one built for them.
+  std::function<void(const topology::Topology&)> on_upkeep = [](const auto&) {};
 };
 
 // Confined to one executor. Each store has a kvstore::Reconciler of its own, so that one that fails or hangs delays no

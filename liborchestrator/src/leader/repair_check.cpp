@@ -5,9 +5,9 @@
 #include <array>
 
 #include "leader/published_masters.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"
 #include "topology/server_identity.hpp"
-#include "topology/shell_command.hpp"
 
 namespace orchestrator {
 namespace {

@@ -6,7 +6,7 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "routing/proxysql_stores.hpp"
 
 namespace orchestrator {

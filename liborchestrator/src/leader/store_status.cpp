@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "routing/command_target.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace orchestrator {
 namespace {

@@ -8,7 +8,7 @@
 #include "group/node_ports.hpp"
 #include "logging/log.hpp"
 #include "node/go_state.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 namespace {

@@ -19,8 +19,8 @@
 #include "state/mysql/mysql_schema.hpp"
 #include "state/mysql/mysql_settings.hpp"
 #include "state/proposal.hpp"
+#include "topology/detail/imported_cluster.hpp"
 #include "topology/stored_observation.hpp"
-#include "topology/supervisor/imported_cluster.hpp"
 
 namespace orchestrator {
 namespace {

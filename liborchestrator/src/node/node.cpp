@@ -18,7 +18,7 @@
 #include "node/embedded_ports.hpp"
 #include "node/go_state.hpp"
 #include "node/node_run.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "settings/group_settings.hpp"
 
 namespace orchestrator {

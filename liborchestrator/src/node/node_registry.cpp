@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "logging/log.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

@@ -81,6 +81,19 @@ boost::asio::awaitable<topology::Result<void>> LeaderOperations::add_member(topo
   co_return added;
 }
 
+topology::Result<void> LeaderOperations::abort(const std::string& id, const std::string& reason) {
+  const auto services = leader_services_();
+  return services ? services->supervisor().abort(id, reason) : not_leading();
+}
+
+boost::asio::awaitable<topology::Result<std::set<std::string>>> LeaderOperations::journaled_ids() {
+  const auto services = leader_services_();
+  if (!services) {
+    co_return not_leading();
+  }
+  co_return co_await services->supervisor().journaled_ids();
+}
+
 std::optional<topology::ClusterId> LeaderOperations::cluster_joined_by(const topology::InstanceKey& server) const {
   const auto services = leader_services_();
   return services ? services->supervisor().cluster_joined_by(server) : std::nullopt;

@@ -13,6 +13,8 @@ class LeaderOperations final : public api::Operations {
   boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, api::RunMode mode) override;
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override;
+  [[nodiscard]] topology::Result<void> abort(const std::string& id, const std::string& reason) override;
+  boost::asio::awaitable<topology::Result<std::set<std::string>>> journaled_ids() override;
   boost::asio::awaitable<WhatIf> what_if(std::set<topology::InstanceKey> dead) override;
   boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
       topology::supervisor::DrainRequest request) override;

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "state/state.hpp"
 #include "topology/text.hpp"
 
@@ -100,12 +100,17 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
 }
 
 boost::asio::awaitable<state::Result<void>> GroupOperatorStore::refresh() {
-  const auto question = [](state::State& state) { return state.annotations(); };
+  const auto question = [](state::State& state) { return state.annotation_changes(); };
   auto found = co_await state_.ask(question);
   if (!found) {
     co_return found.error();
   }
-  annotations_ = std::make_shared<const state::Annotations>(std::move(*found));
+  if (!found->steps.empty()) {
+    // Readers notice a change by the new object. The old one is copied only if somebody still has it.
+    annotations_ = annotations_.use_count() == 1 ? std::make_shared<state::Annotations>(std::move(*annotations_))
+                                                 : std::make_shared<state::Annotations>(*annotations_);
+    found->apply_to(*annotations_);
+  }
   on_look(*annotations_);
   co_return state::Result<void>{};
 }
@@ -143,6 +148,10 @@ GroupOperatorStore::Outcome<std::vector<state::BlockedRecovery>> GroupOperatorSt
 GroupOperatorStore::Outcome<std::vector<state::TopologyEvent>> GroupOperatorStore::topology_events(
     std::string cluster_id) {
   return state_.ask([cluster_id](state::State& state) { return state.topology_events(cluster_id); });
+}
+
+GroupOperatorStore::Outcome<std::vector<state::Operation>> GroupOperatorStore::operations(state::OperationQuery query) {
+  return state_.ask([query](state::State& state) { return state.operations(query); });
 }
 
 GroupOperatorStore::Outcome<std::optional<std::string>> GroupOperatorStore::stored_value(std::string key) {

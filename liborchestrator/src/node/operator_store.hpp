@@ -11,6 +11,7 @@
 #include "configuration/configuration.hpp"
 #include "group/state_client.hpp"
 #include "node/audit_file.hpp"
+#include "node/event_reader.hpp"
 
 namespace orchestrator {
 
@@ -33,6 +34,10 @@ class GroupOperatorStore final : public api::OperatorStore {
   Outcome<std::vector<state::RecoveryStep>> recovery_steps(std::string recovery_uid) override;
   Outcome<std::vector<state::BlockedRecovery>> blocked_recoveries() override;
   Outcome<std::vector<state::TopologyEvent>> topology_events(std::string cluster_id) override;
+  Outcome<std::vector<state::Operation>> operations(state::OperationQuery query) override;
+  Outcome<state::EventPage> events_after(std::uint64_t id, std::chrono::steady_clock::time_point deadline) override {
+    return events_.read(id, deadline);
+  }
 
   // Looks at the state again: for when others may have changed it (this node begins to lead, time has passed).
   [[nodiscard]] boost::asio::awaitable<state::Result<void>> refresh();
@@ -45,9 +50,10 @@ class GroupOperatorStore final : public api::OperatorStore {
   void tell(const state::Audit& audit);
 
   StateClient& state_;
+  EventReader events_{state_};
   GeneralSettings settings_;
   AuditFile audit_file_;
-  state::AnnotationsPtr annotations_ = state::no_annotations();
+  std::shared_ptr<state::Annotations> annotations_ = std::make_shared<state::Annotations>();
 };
 
 }  // namespace orchestrator

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/user_name.hpp"
-#include "topology/shell_command.hpp"
+#include "orchestrator/detail/user_name.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {

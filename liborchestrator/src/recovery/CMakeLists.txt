@@ -2,6 +2,7 @@
 
 add_library(orchestrator_recovery STATIC
   hook_port.cpp
+  lost_operations.cpp
   replicated_store.cpp
   state_server.cpp
   supervisor_events.cpp)

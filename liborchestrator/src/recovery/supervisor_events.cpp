@@ -3,6 +3,7 @@
 
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "state/operation_end.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator {
@@ -35,10 +36,10 @@ state::Command recovery_line(std::string type, const topology::Finding& finding,
        .cluster_id = finding.cluster.id}};
 }
 
-boost::asio::awaitable<void> audit_in_background(api::OperatorStore& operators, std::vector<state::Command> lines) {
+boost::asio::awaitable<void> record_in_background(api::OperatorStore& operators, std::vector<state::Command> lines) {
   const auto written = co_await operators.apply(std::move(lines));
   if (!written) {
-    log_warning("cannot audit a recovery: {}", written.error().message());
+    log_warning("cannot record the end of a recovery or an operation: {}", written.error().message());
   }
 }
 
@@ -73,7 +74,7 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
       lines.push_back(recovery_line("automatic-recovery", finding, report));
     }
     if (!lines.empty() && report.epoch != 0 && report.end != topology::recovery::RecoveryEnd::unfinished) {
-      tasks.spawn("auditing a recovery", audit_in_background(operators, std::move(lines)));
+      tasks.spawn("auditing a recovery", record_in_background(operators, std::move(lines)));
     }
   };
   const auto audit = [tasks, &operators](const char* type, const topology::ClusterInfo& cluster,
@@ -84,11 +85,17 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
                                    .cluster_name = cluster.name,
                                    .message = topology::log_text(message),
                                    .cluster_id = cluster.id}};
-    tasks.spawn("audit entry", audit_in_background(operators, {line}));
+    tasks.spawn("audit entry", record_in_background(operators, {line}));
   };
   events.on_repair = std::bind_front(audit, "automatic-repair");
   events.on_prediction = [audit](const topology::Finding& finding, const auto& /*report*/, const std::string& message) {
     audit("observed-failure", finding.cluster, finding.key, message);
+  };
+  events.on_interruption_ended = [tasks, &operators](const topology::operations::Request& request, const auto& report) {
+    if (!request.id.empty()) {
+      tasks.spawn("recording an operation",
+                  record_in_background(operators, {state::RecordOperation{state::ended_operation(request, report)}}));
+    }
   };
   return events;
 }

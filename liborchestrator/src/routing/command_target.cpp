@@ -6,7 +6,7 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/wake_up.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

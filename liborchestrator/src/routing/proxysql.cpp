@@ -10,7 +10,7 @@
 
 #include "configuration/address.hpp"
 #include "net/wake_up.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace orchestrator::proxysql {
 

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::proxysql {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "kvstore/master_layout.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::proxysql {
 namespace {

@@ -7,8 +7,8 @@
 #include <stdexcept>
 
 #include "setup/plan.hpp"
+#include "topology/detail/recommendations.hpp"
 #include "topology/rewind.hpp"
-#include "topology/supervisor/recommendations.hpp"
 
 namespace orchestrator::setup {
 namespace {

@@ -9,8 +9,8 @@
 #include "setup/new_server.hpp"
 #include "setup/replica_preparation.hpp"
 #include "setup/work.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"
-#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

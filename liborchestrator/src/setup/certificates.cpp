@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace orchestrator::setup {
 namespace {

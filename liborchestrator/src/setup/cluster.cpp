@@ -10,10 +10,10 @@
 #include "net/wake_up.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/recovery_policies.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/mysql/server_control.hpp"
 #include "topology/mysql/server_model.hpp"
 #include "topology/mysql/session.hpp"
-#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

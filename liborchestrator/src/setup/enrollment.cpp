@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "configuration/loader.hpp"
-#include "orchestrator/text.hpp"
-#include "topology/shell_command.hpp"
+#include "orchestrator/detail/text.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

@@ -12,7 +12,7 @@
 #include "configuration/key.hpp"
 #include "setup/certificates.hpp"
 #include "shared/durable_file.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

@@ -3,7 +3,7 @@
 #include <array>
 
 #include "setup/plan.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace orchestrator::setup {
 namespace {

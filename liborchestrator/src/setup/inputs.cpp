@@ -4,7 +4,7 @@
 #include "configuration/secret_files.hpp"
 #include "configuration/service_settings.hpp"
 #include "configuration/text_file.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "setup/failure.hpp"
 
 namespace orchestrator::setup {

@@ -8,7 +8,7 @@
 #include "configuration/address.hpp"
 #include "configuration/loader.hpp"
 #include "configuration/shared_settings.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "settings/recovery_policies.hpp"
 
 namespace orchestrator::setup {

@@ -3,9 +3,9 @@
 #include <limits>
 
 #include "setup/plan.hpp"
+#include "topology/detail/recommendations.hpp"
 #include "topology/durability.hpp"
 #include "topology/rewind.hpp"
-#include "topology/supervisor/recommendations.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

@@ -8,10 +8,10 @@
 #include "setup/copies.hpp"
 #include "setup/files.hpp"
 #include "setup/work.hpp"
-#include "topology/outside_source.hpp"
+#include "topology/detail/outside_source.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"
 #include "topology/rewind.hpp"
-#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

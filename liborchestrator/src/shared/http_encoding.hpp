@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

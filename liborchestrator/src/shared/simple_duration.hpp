@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 

@@ -1,5 +1,5 @@
 // Takes plain text apart.
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 #include <algorithm>
 

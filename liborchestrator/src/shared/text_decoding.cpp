@@ -2,7 +2,7 @@
 #include <boost/locale/encoding_utf.hpp>
 #include <cstddef>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
 namespace {

@@ -2,6 +2,7 @@
 add_library(orchestrator_state STATIC
   annotations.cpp
   applier.cpp
+  applier_events.cpp
   applier_recovery.cpp
   bytes.cpp
   cluster_commands.cpp
@@ -18,6 +19,7 @@ add_library(orchestrator_state STATIC
   mysql/mysql_owner_watch.cpp
   mysql/mysql_schema.cpp
   mysql/mysql_settings.cpp
+  operation_end.cpp
   owned_file.cpp
   process_mark.cpp
   proposal.cpp

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -23,6 +24,15 @@ struct Annotations : topology::supervisor::Annotations {
   std::map<std::string, HostnameUnresolve> unresolved_hostnames;       // by host name
   std::map<std::string, std::map<topology::InstanceKey, Time>> pools;  // when an instance was registered
   std::unordered_map<std::string, std::string> cluster_aliases;        // those that a person gave, by cluster id
+};
+
+// What brings a copy of the annotations up to date; see State::annotation_changes().
+struct AnnotationChanges {
+  std::vector<std::function<void(Annotations&)>> steps;
+
+  void apply_to(Annotations& annotations) const {
+    for (const auto& step : steps) step(annotations);
+  }
 };
 
 // Never null.

@@ -45,13 +45,15 @@ void Applier::forget_cluster_if_empty(const std::string& id) {
   if (store_.count<InstanceRecord>("`cluster_id` = ?", values(id)) != 0) return;
   store_.erase<ClusterRecord>(values(id));
   store_.erase<ClusterAlias>(values(id));
+  store_.erase<ClusterMaster>(values(id));
 }
 
 Answer Applier::operator()(const RecordInstance& command) {
   const auto& instance = command.instance;
   const auto before = store_.text(cluster_of_instance, values(instance.key));
   store_.put(instance);
-  add_topology_event(store_, {instance.key, command.at, instance.cluster_id, instance.master_key, command.status});
+  const TopologyEvent now{instance.key, command.at, instance.cluster_id, instance.master_key, command.status};
+  if (add_topology_event(store_, now)) add_member_events(now, before.value_or(""));
   if (before && *before != instance.cluster_id) forget_cluster_if_empty(*before);
   return {.count = 1, .existed = before.has_value()};
 }
@@ -60,7 +62,8 @@ Answer Applier::operator()(const ForgetInstance& command) {
   const auto cluster = store_.text(cluster_of_instance, values(command.key));
   if (!cluster) return {.outcome = Outcome::unchanged};
   store_.erase<InstanceRecord>(values(command.key));
-  add_topology_event(store_, {.key = command.key, .at = command.at});
+  const TopologyEvent now{.key = command.key, .at = command.at};
+  if (add_topology_event(store_, now)) add_member_events(now, *cluster);
   forget_cluster_if_empty(*cluster);
   return {.count = 1, .existed = true};
 }
@@ -74,6 +77,7 @@ Answer Applier::operator()(const ForgetCluster& command) {
   const auto instances = erase_counted<InstanceRecord>("`cluster_id` = ?", values(command.id));
   const auto clusters = erase<ClusterRecord>(values(command.id)).count;
   store_.erase<ClusterAlias>(values(command.id));
+  store_.erase<ClusterMaster>(values(command.id));
   if (instances + clusters == 0) return {.outcome = Outcome::unchanged};
   return {.count = instances, .existed = clusters != 0};
 }
@@ -215,6 +219,7 @@ std::uint64_t Applier::expire_history(Time before) {
   rows += expire_topology_events(store_, before);
   // Of a recovery that runs nothing is forgotten.
   const auto ended = values(Time{}, before);
+  rows += erase_counted<Operation>("`ended_at` <> ? AND `ended_at` < ?", ended);
   for (const auto& recovery : store_.select<Recovery>("WHERE `ended_at` <> ? AND `ended_at` < ?", ended)) {
     rows += erase_counted<RecoveryStep>("`recovery_uid` = ?", values(recovery.uid));
   }

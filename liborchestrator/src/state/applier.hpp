@@ -58,6 +58,8 @@ class Applier {
   Answer operator()(const RaiseVersion& command);
   Answer operator()(const RecordNode& command);
   Answer operator()(const ForgetNode& command);
+  Answer operator()(const RecordOperation& command);
+  Answer operator()(const RecordMaster& command);
 
  private:
   // Puts the row; says whether one with that key was there.
@@ -77,6 +79,10 @@ class Applier {
   [[nodiscard]] std::vector<Recovery> recoveries_to_acknowledge(const AcknowledgeRecoveries& command);
   std::uint64_t end_detections(std::string_view condition, const std::vector<Value>& parameters, Time at);
   std::uint64_t expire_history(Time before);
+  // Does nothing until the group has the version that brought events.
+  void add_event(Event event);
+  // The server's new state, for its cluster and for the one that it has left.
+  void add_member_events(const TopologyEvent& now, const std::string& cluster_before);
 
   RecordStore& store_;
   std::uint64_t index_;

@@ -83,6 +83,15 @@ Answer Applier::operator()(const UpdateRecovery& command) {
   recovery.id = known->id;
   recovery.acknowledgement = known->acknowledgement;
   store_.put(recovery);
+  if (known->is_running() && !recovery.is_running()) {
+    add_event({.at = recovery.ended_at,
+               .kind = EventKind::recovery_ended,
+               .cluster_id = recovery.cluster_id,
+               .key = recovery.key,
+               .other = recovery.successor,
+               .subject = recovery.uid,
+               .outcome = recovery.successful ? "done" : "failed"});
+  }
   return {.id = known->id, .count = 1, .existed = true};
 }
 

@@ -130,7 +130,7 @@ struct Expire {
   Time detections_before{};  // end to be active
   Time blocked_before{};
   Time audit_before{};
-  Time history_before{};  // detections, recoveries with their steps, ended maintenance, topology events
+  Time history_before{};  // detections, recoveries with their steps, ended maintenance and operations, topology events
 };
 // Lets the group use what came with a version of the state. Refused for a version that is lower than the present one.
 struct RaiseVersion {
@@ -143,6 +143,16 @@ struct RecordNode {
 struct ForgetNode {
   std::string name;
 };
+// Begins an operation or, with ended_at, ends it. A beginning is unchanged if the id is in use, unless that operation
+// was refused. An end keeps the first members of the row, and adds an Event; it replaces no end except an unknown one.
+struct RecordOperation {
+  Operation operation{};
+};
+// Adds an Event, unless the cluster's latest has named that master.
+struct RecordMaster {
+  ClusterMaster master{};
+  Time at{};
+};
 
 using Command =
     std::variant<RecordInstance, ForgetInstance, RecordCluster, ForgetCluster, RecordHostnameResolve,
@@ -150,7 +160,7 @@ using Command =
                  DeregisterHostnameUnresolve, TakeTopologyPicture, RegisterCandidate, BeginDowntime, EndDowntime,
                  BeginMaintenance, EndMaintenance, PutTag, DeleteTag, SubmitPool, SwitchRecoveries, RegisterDetection,
                  ClaimRecovery, UpdateRecovery, RecordRecoveryStep, AcknowledgeRecoveries, RecordAudit, AddAccessToken,
-                 AcquireAccessToken, Expire, RaiseVersion, RecordNode, ForgetNode>;
+                 AcquireAccessToken, Expire, RaiseVersion, RecordNode, ForgetNode, RecordOperation, RecordMaster>;
 
 // Whether a command may be applied twice when it is not known what became of it. Every command's layout says it.
 enum class Repetition {

@@ -119,6 +119,10 @@ const auto& descriptions() {
                             {field<&RaiseVersion::version>(1, "version").as(Role::required)}),
       command<RecordNode>(32, "RecordNode", 2, harmless, {field<&RecordNode::node>(1, "node")}),
       command<ForgetNode>(33, "ForgetNode", 2, harmless, {field<&ForgetNode::name>(1, "name").as(Role::required)}),
+      command<RecordOperation>(34, "RecordOperation", 4, harmless,
+                               {field<&RecordOperation::operation>(1, "operation")}),
+      command<RecordMaster>(35, "RecordMaster", 4, harmless,
+                            {field<&RecordMaster::master>(1, "master"), field<&RecordMaster::at>(2, "at")}),
       // Not a command, but encoded like one.
       command<Answer>(1, "Answer", 2, harmless,
                       {field<&Answer::outcome>(1, "outcome"), field<&Answer::id>(2, "id"),
@@ -147,6 +151,8 @@ extern template const Layout<RecoveryStep>& layout_of();
 extern template const Layout<Audit>& layout_of();
 extern template const Layout<AccessToken>& layout_of();
 extern template const Layout<GroupNode>& layout_of();
+extern template const Layout<Operation>& layout_of();
+extern template const Layout<ClusterMaster>& layout_of();
 
 Repetition repetition_of(const Command& command) {
   return std::visit([]<class C>(const C&) { return std::get<Description<C>>(descriptions()).repetition; }, command);
@@ -190,6 +196,8 @@ template const Layout<Expire>& layout_of();
 template const Layout<RaiseVersion>& layout_of();
 template const Layout<RecordNode>& layout_of();
 template const Layout<ForgetNode>& layout_of();
+template const Layout<RecordOperation>& layout_of();
+template const Layout<RecordMaster>& layout_of();
 template const Layout<Answer>& layout_of();
 
 }  // namespace orchestrator::state

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -43,6 +44,9 @@ class OperatorStore {
   virtual Outcome<std::vector<state::RecoveryStep>> recovery_steps(std::string recovery_uid) = 0;
   virtual Outcome<std::vector<state::BlockedRecovery>> blocked_recoveries() = 0;
   virtual Outcome<std::vector<state::TopologyEvent>> topology_events(std::string cluster_id) = 0;
+  virtual Outcome<std::vector<state::Operation>> operations(state::OperationQuery query) = 0;
+  // Waits until the deadline if there are none yet.
+  virtual Outcome<state::EventPage> events_after(std::uint64_t id, std::chrono::steady_clock::time_point deadline) = 0;
 };
 
 }  // namespace orchestrator::api

@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "state/records.hpp"
 #include "topology/supervisor/records.hpp"
@@ -31,6 +32,18 @@ struct DetectionQuery {
   std::optional<std::uint64_t> id{};
   std::optional<std::string> cluster_alias{};
   Page page{};
+};
+
+struct OperationQuery {
+  std::optional<std::string> id{};
+  std::optional<std::string> cluster_id{};
+  bool is_running = false;  // only those that have not ended
+  Page page{};
+};
+
+struct EventPage {
+  std::uint64_t latest = 0;     // the id of the newest event that there is
+  std::vector<Event> events{};  // the oldest first, at most 1,000
 };
 
 }  // namespace orchestrator::state

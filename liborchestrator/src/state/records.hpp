@@ -158,6 +158,55 @@ struct Audit {
   friend bool operator==(const Audit&, const Audit&) = default;
 };
 
+// A planned operation or a drain that an operator has asked for.
+struct Operation {
+  std::string id{};
+  std::string name{};
+  InstanceKey key{};
+  std::string cluster_id{};
+  std::string requested_by{};
+  std::string request{};  // tells a repetition from another request with the same id
+  Time begun_at{};
+  // The others are set when it has ended, and are those of the answer to the request.
+  Time ended_at{};
+  std::string outcome{};  // a name of OperationState
+  std::string error{};    // a name of ControlErrc; "" after a success
+  std::string message{};
+  std::string refusal{};
+  bool has_errors = false;
+  std::string report{};  // JSON
+
+  [[nodiscard]] bool has_ended() const { return ended_at != Time{}; }
+  friend bool operator==(const Operation&, const Operation&) = default;
+};
+
+// The master that the latest event of a cluster has named.
+struct ClusterMaster {
+  std::string cluster_id{};
+  InstanceKey key{};
+
+  friend bool operator==(const ClusterMaster&, const ClusterMaster&) = default;
+};
+
+// Stored as these numbers.
+enum class EventKind : std::uint8_t { master_changed, member_changed, recovery_ended, operation_ended };
+
+// An entry of the log that Control::events() reads. Ids have no gaps.
+struct Event {
+  std::uint64_t id = 0;
+  Time at{};
+  EventKind kind = EventKind::master_changed;
+  std::string cluster_id{};
+  InstanceKey key{};
+  InstanceKey other{};      // the previous master, the member's source, or the successor
+  InstanceStatus status{};  // of a member
+  bool is_member = false;
+  std::string subject{};  // the recovery's uid, or the operation's id
+  std::string outcome{};  // of an operation, or "done" or "failed" for a recovery
+
+  friend bool operator==(const Event&, const Event&) = default;
+};
+
 // The secret itself is not kept, only a digest of it, which is empty until the token is acquired.
 struct AccessToken {
   std::string public_token{};

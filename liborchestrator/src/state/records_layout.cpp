@@ -245,6 +245,39 @@ Layout<R> describe() {
            field<&R::program_version>(4, "program_version"), field<&R::state_version>(5, "state_version")}};
 }
 
+template <std::same_as<Operation> R>
+Layout<R> describe() {
+  return {
+      23,
+      "operation",
+      4,
+      {field<&R::id>(1, "id").key(), field<&R::name>(2, "name"), host<R>(3), port<R>(4),
+       field<&R::cluster_id>(5, "cluster_id"), field<&R::requested_by>(6, "requested_by"),
+       field<&R::request>(7, "request"), field<&R::begun_at>(8, "begun_at"), field<&R::ended_at>(9, "ended_at"),
+       field<&R::outcome>(10, "outcome_name"), field<&R::error>(11, "error"), field<&R::message>(12, "message"),
+       field<&R::refusal>(13, "refusal"), field<&R::has_errors>(14, "has_errors"), field<&R::report>(15, "report")}};
+}
+
+template <std::same_as<ClusterMaster> R>
+Layout<R> describe() {
+  return {24, "cluster_master", 4, {field<&R::cluster_id>(1, "cluster_id").key(), host<R>(2), port<R>(3)}};
+}
+
+template <std::same_as<Event> R>
+Layout<R> describe() {
+  return {25,
+          "event",
+          4,
+          {field<&R::id>(1, "id").as(Role::assigned_key), field<&R::at>(2, "at"), field<&R::kind>(3, "kind"),
+           field<&R::cluster_id>(4, "cluster_id"), host<R>(5), port<R>(6),
+           field<&R::other, &InstanceKey::hostname>(7, "other_hostname"),
+           field<&R::other, &InstanceKey::port>(8, "other_port"),
+           field<&R::status, &InstanceStatus::reachable>(9, "reachable"),
+           field<&R::status, &InstanceStatus::read_only>(10, "read_only"),
+           field<&R::status, &InstanceStatus::replicating>(11, "replicating"), field<&R::is_member>(12, "is_member"),
+           field<&R::subject>(13, "subject"), field<&R::outcome>(14, "outcome_name")}};
+}
+
 template <std::same_as<AppliedIndex> R>
 Layout<R> describe() {
   return {20, "applied_index", 2, {field<&R::id>(1, "id").key(), field<&R::index>(2, "log_index")}};
@@ -279,6 +312,9 @@ template const Layout<BlockedRecovery>& layout_of();
 template const Layout<Audit>& layout_of();
 template const Layout<AccessToken>& layout_of();
 template const Layout<GroupNode>& layout_of();
+template const Layout<Operation>& layout_of();
+template const Layout<ClusterMaster>& layout_of();
+template const Layout<Event>& layout_of();
 template const Layout<AppliedIndex>& layout_of();
 
 }  // namespace orchestrator::state

@@ -45,6 +45,8 @@ Result<Answers> State::apply(const Proposal& proposal) {
   answers.reserve(decoded->commands.size());
   for (const auto& command : decoded->commands) {
     answers.push_back(applier.apply(command));
+    if (const auto* const put = std::get_if<PutTag>(&command)) tagged_.insert(put->tag.key);
+    if (std::holds_alternative<DeleteTag>(command)) tagged_.insert_range(answers.back().keys);
     if (std::holds_alternative<RaiseVersion>(command)) group_version_ = version_of(store_);
   }
   return answers;
@@ -54,7 +56,7 @@ Result<std::vector<Answers>> State::apply_in_transaction(std::span<const Proposa
   database_->begin();
   const auto before = read_applied();
   // A commit whose outcome was unknown may have taken effect since the last read, or the database has lost commits.
-  if (unconfirmed_ || before != committed_) annotations_.reset();
+  if (unconfirmed_ || before != committed_) knows_changes_ = false;
   if (unconfirmed_ && unconfirmed_->through == through && before >= through) {
     database_->roll_back();
     committed_ = through;
@@ -127,7 +129,7 @@ Result<void> State::finish_restore(std::uint64_t index) {
     committed_ = 0;
     is_version_known_ = false;
     unconfirmed_.reset();
-    annotations_.reset();
+    knows_changes_ = false;
     replacement_->take_place(index);
     replacement_.reset();
   });
@@ -154,40 +156,50 @@ Result<std::optional<AccessToken>> State::access_token(const std::string& public
   return guarded([&] { return store_.find<AccessToken>(values(public_token)); });
 }
 
-Result<Annotations> State::annotations() {
+Result<AnnotationChanges> State::annotation_changes() {
   return guarded([this] {
-    // After a failed read, annotations_ stays empty, so the next call reads every table.
-    const bool reads_all = !annotations_;
-    Annotations to = std::exchange(annotations_, std::nullopt).value_or(Annotations{});
-    // Empties the maps and returns the rows of a table that must be read; returns no rows for another.
-    const auto reread = [&]<class Row>(std::type_identity<Row>, auto&... maps) {
-      if (!store_.take_change<Row>() && !reads_all) return std::vector<Row>();
-      (maps.clear(), ...);
-      if constexpr (std::is_same_v<Row, KeyValue>) {
-        const std::string first(cluster_command_prefix);
-        return store_.select<Row>("WHERE `key` > ? AND `key` < ?", values(first, first + "z"));
-      } else {
-        return store_.all<Row>();
-      }
+    // After a failed read, the next call reads every table.
+    const bool reads_all = !std::exchange(knows_changes_, false);
+    AnnotationChanges changes;
+    // Has the maps emptied, and each row of the table added, if it has changed.
+    const auto reread = [&]<class Row>(std::type_identity<Row>, auto add, auto... maps) {
+      if (!store_.take_change<Row>() && !reads_all) return;
+      const std::string first(cluster_command_prefix);
+      auto rows = std::is_same_v<Row, KeyValue>
+                      ? store_.select<Row>("WHERE `key` > ? AND `key` < ?", values(first, first + "z"))
+                      : store_.all<Row>();
+      changes.steps.push_back([rows = std::move(rows), add, maps...](Annotations& to) {
+        ((to.*maps).clear(), ...);
+        for (const auto& row : rows) add(to, row);
+      });
     };
-    for (const auto& row : reread(rows_of<Downtime>, to.downtimes)) to.downtimes[row.key] = row;
-    for (const auto& row : reread(rows_of<Candidate>, to.candidates)) to.candidates[row.key] = row;
-    for (const auto& row : reread(rows_of<Maintenance>, to.maintenances)) {
+    using All = Annotations;
+    reread(rows_of<Downtime>, [](All& to, const auto& row) { to.downtimes[row.key] = row; }, &All::downtimes);
+    reread(rows_of<Candidate>, [](All& to, const auto& row) { to.candidates[row.key] = row; }, &All::candidates);
+    const auto add_maintenance = [](All& to, const auto& row) {
       if (row.active) to.maintenances[row.key] = row;
+    };
+    reread(rows_of<Maintenance>, add_maintenance, &All::maintenances);
+    const auto add_name = [](All& to, const auto& row) { to.unresolved_hostnames[row.hostname] = row; };
+    reread(rows_of<HostnameUnresolve>, add_name, &All::unresolved_hostnames);
+    const auto add_to_pool = [](All& to, const auto& row) { to.pools[row.pool][row.key] = row.registered_at; };
+    reread(rows_of<PoolInstance>, add_to_pool, &All::pools);
+    const auto add_alias = [](All& to, const auto& row) { to.cluster_aliases[row.cluster_id] = row.alias; };
+    reread(rows_of<ClusterAlias>, add_alias, &All::cluster_aliases);
+    reread(rows_of<KeyValue>, add_cluster_command, &All::protections, &All::unprotected_by, &All::pauses);
+
+    const auto add_tag = [](All& to, const Tag& row) { to.tags[row.key][row.name] = row.value; };
+    const auto tagged = std::exchange(tagged_, {});
+    if (reads_all) reread(rows_of<Tag>, add_tag, &All::tags);
+    for (const auto& key : reads_all ? std::set<InstanceKey>() : tagged) {
+      auto rows = store_.select<Tag>("WHERE `hostname` = ? AND `port` = ?", values(key));
+      changes.steps.emplace_back([key, rows = std::move(rows), add_tag](All& to) {
+        to.tags.erase(key);
+        for (const auto& row : rows) add_tag(to, row);
+      });
     }
-    for (const auto& row : reread(rows_of<Tag>, to.tags)) to.tags[row.key][row.name] = row.value;
-    for (const auto& row : reread(rows_of<HostnameUnresolve>, to.unresolved_hostnames)) {
-      to.unresolved_hostnames[row.hostname] = row;
-    }
-    for (const auto& row : reread(rows_of<PoolInstance>, to.pools)) to.pools[row.pool][row.key] = row.registered_at;
-    for (const auto& row : reread(rows_of<ClusterAlias>, to.cluster_aliases)) {
-      to.cluster_aliases[row.cluster_id] = row.alias;
-    }
-    for (const auto& row : reread(rows_of<KeyValue>, to.protections, to.unprotected_by, to.pauses)) {
-      add_cluster_command(to, row);
-    }
-    annotations_ = to;
-    return to;
+    knows_changes_ = true;
+    return changes;
   });
 }
 
@@ -227,10 +239,10 @@ class Conditions {
   }
 
   template <class Row>
-  std::vector<Row> newest_first(RecordStore& store, const Page& page) {
+  std::vector<Row> newest_first(RecordStore& store, const Page& page, std::string_view column = "id") {
     parameters_.push_back(Storage<std::uint64_t>::to(page.size));
     parameters_.push_back(Storage<std::uint64_t>::to(page.skipped));
-    return store.select<Row>(text_ + " ORDER BY `id` DESC LIMIT ? OFFSET ?", parameters_);
+    return store.select<Row>(fmt::format("{} ORDER BY `{}` DESC LIMIT ? OFFSET ?", text_, column), parameters_);
   }
 
  private:
@@ -296,10 +308,33 @@ Result<std::vector<TopologyEvent>> State::topology_events(const std::string& clu
   });
 }
 
-Result<std::vector<InstanceRecord>> State::instances_without_events() {
+Result<void> State::check_group_has(const LayoutText& table) {
   const auto group = version();
   if (!group) return group.error();
-  if (*group < layout_of<TopologyEvent>().text().since) return make_error(Errc::group_too_old, "topology events");
+  if (*group >= table.since) return {};
+  return make_error(Errc::group_too_old, fmt::format("{}s are kept once all nodes have been upgraded", table.name));
+}
+
+Result<std::vector<Operation>> State::operations(const OperationQuery& query) {
+  if (const auto has = check_group_has(layout_of<Operation>().text()); !has) return has.error();
+  Conditions conditions;
+  conditions.equal("id", query.id);
+  conditions.equal("cluster_id", query.cluster_id);
+  if (query.is_running) conditions.add("`ended_at` = ?", Time{});
+  return guarded([&] { return conditions.newest_first<Operation>(store_, query.page, "begun_at"); });
+}
+
+Result<EventPage> State::events_after(std::uint64_t id) {
+  if (const auto has = check_group_has(layout_of<Event>().text()); !has) return has.error();
+  return guarded([&] {
+    EventPage page{store_.find<Number>(values(numbers::latest_id("event"))).value_or(Number()).value};
+    if (id < page.latest) page.events = store_.select<Event>("WHERE `id` > ? ORDER BY `id` LIMIT 1000", values(id));
+    return page;
+  });
+}
+
+Result<std::vector<InstanceRecord>> State::instances_without_events() {
+  if (const auto has = check_group_has(layout_of<TopologyEvent>().text()); !has) return has.error();
   return guarded([&] {
     return store_.select<InstanceRecord>(
         "WHERE NOT EXISTS (SELECT 1 FROM `topology_event` e "

@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -62,14 +63,18 @@ class State {
   }
   [[nodiscard]] Result<std::optional<std::string>> value_of(const std::string& key);
   [[nodiscard]] Result<std::optional<AccessToken>> access_token(const std::string& public_token);
-  // Reads only the tables that commands have changed since the last call.
-  [[nodiscard]] Result<Annotations> annotations();
+  // Since the last call, so one caller must apply all answers in their order. Reads only the tables that have changed,
+  // and of the tags only those of the instances concerned.
+  [[nodiscard]] Result<AnnotationChanges> annotation_changes();
   [[nodiscard]] Result<bool> recoveries_disabled();
 
   // The newest first.
   [[nodiscard]] Result<std::vector<Audit>> audit(const AuditQuery& query);
   [[nodiscard]] Result<std::vector<Detection>> detections(const DetectionQuery& query);
   [[nodiscard]] Result<std::vector<Recovery>> recoveries(const RecoveryQuery& query);
+  // Errors of these two: group_too_old while the group keeps none.
+  [[nodiscard]] Result<std::vector<Operation>> operations(const OperationQuery& query);
+  [[nodiscard]] Result<EventPage> events_after(std::uint64_t id);
   // In the order in which they were recorded.
   [[nodiscard]] Result<std::vector<RecoveryStep>> steps(const std::string& recovery_uid);
   // All events of the instances that have been in the cluster, the oldest first.
@@ -108,14 +113,16 @@ class State {
     }
   }
   [[nodiscard]] std::uint64_t read_applied();
+  [[nodiscard]] Result<void> check_group_has(const LayoutText& table);
 
   std::mutex mutex_;
   std::unique_ptr<Database> database_;
   RecordStore store_;
   std::optional<Unconfirmed> unconfirmed_;
-  std::optional<Annotations> annotations_;  // as last read; empty when any table may have changed
-  std::uint64_t committed_ = 0;             // what the database said that it has, as an applied index
-  int group_version_ = 0;                   // valid within apply_in_transaction(), and if is_version_known_
+  bool knows_changes_ = false;    // false when any table may have changed
+  std::set<InstanceKey> tagged_;  // whose tags commands have changed
+  std::uint64_t committed_ = 0;   // what the database said that it has, as an applied index
+  int group_version_ = 0;         // valid within apply_in_transaction(), and if is_version_known_
   bool is_version_known_ = false;
   std::unique_ptr<Replacement> replacement_;  // while a snapshot is being restored
 };

@@ -17,6 +17,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "shared/offloaded_calls.hpp"
 #include "state/state.hpp"
 
 namespace orchestrator::state {
@@ -58,9 +59,12 @@ class StateService {
     auto executor = boost::asio::get_associated_executor(handler);
     auto waiting = std::make_shared<Handler>(std::move(handler));
     auto work = boost::asio::make_work_guard(executor);
+    ++offloaded_calls;
     return [waiting, work, executor](Found found) {
-      boost::asio::post(executor,
-                        [waiting, found = std::move(found)]() mutable { std::move (*waiting)(std::move(found)); });
+      boost::asio::post(executor, [waiting, found = std::move(found)]() mutable {
+        --offloaded_calls;
+        std::move (*waiting)(std::move(found));
+      });
     };
   }
   // Runs the query, or refuses it with an error.

@@ -98,7 +98,7 @@ std::vector<std::string> sqlite_index_steps() {
   std::vector<std::string> steps;
   for (const auto& [table, column] :
        {std::pair("recovery", "uid"), std::pair("recovery", "cluster_id"), std::pair("recovery_step", "recovery_uid"),
-        std::pair("detection", "active"), std::pair("audit", "at")}) {
+        std::pair("detection", "active"), std::pair("audit", "at"), std::pair("operation", "begun_at")}) {
     steps.push_back(fmt::format("CREATE INDEX IF NOT EXISTS `{0}_by_{1}` ON `{0}` (`{1}`)", table, column));
   }
   return steps;

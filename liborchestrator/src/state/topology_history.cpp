@@ -24,15 +24,16 @@ auto content_of(const TopologyEvent& event) {
 
 }  // namespace
 
-void add_topology_event(RecordStore& store, TopologyEvent event) {
-  if (event.at == Time{}) return;
+bool add_topology_event(RecordStore& store, TopologyEvent event) {
+  if (event.at == Time{}) return false;
   if (const auto latest = newest_event(store, event.key, 0)) {
-    if (content_of(*latest) == content_of(event)) return;
+    if (content_of(*latest) == content_of(event)) return false;
     constexpr Time::duration tick{1};
     event.at = std::max(event.at, std::min(latest->at, Time::max() - tick) + tick);
     if (const auto surplus = newest_event(store, event.key, max_events_per_instance - 1)) erase_event(store, *surplus);
   }
   store.put(event);
+  return true;
 }
 
 std::uint64_t expire_topology_events(RecordStore& store, Time before) {

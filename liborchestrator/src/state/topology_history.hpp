@@ -11,9 +11,9 @@ namespace orchestrator::state {
 // So that an instance that flaps fills no disk. All nodes must agree on it: another number is another state version.
 inline constexpr std::size_t max_events_per_instance = 200;
 
-// Does nothing when the event has no time, or says the same as the instance's latest. It becomes the latest even if
+// Returns false when the event has no time, or says the same as the instance's latest. It becomes the latest even if
 // the clock of its leader is behind that of the one before.
-void add_topology_event(RecordStore& store, TopologyEvent event);
+bool add_topology_event(RecordStore& store, TopologyEvent event);
 
 // Removes the events that tell nothing about the time from `before` on; their number.
 std::uint64_t expire_topology_events(RecordStore& store, Time before);

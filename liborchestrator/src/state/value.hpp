@@ -95,6 +95,9 @@ struct Storage<PromotionRule> {
 template <class T>
 inline constexpr std::optional<T> last_of = std::nullopt;
 
+template <>
+inline constexpr std::optional<EventKind> last_of<EventKind> = EventKind::operation_ended;
+
 template <class T>
   requires std::is_enum_v<T> && (last_of<T>.has_value())
 struct Storage<T> {

@@ -2,7 +2,7 @@
 #include "state/layout.hpp"
 
 #ifndef ORCHESTRATOR_STATE_VERSION  // another one: tests only
-#define ORCHESTRATOR_STATE_VERSION 3
+#define ORCHESTRATOR_STATE_VERSION 4
 #endif
 
 namespace orchestrator::state {

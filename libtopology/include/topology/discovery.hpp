@@ -100,6 +100,9 @@ struct DiscoveryMemory {
   std::unordered_map<ClusterId, std::string> domains;
   std::unordered_map<ClusterId, std::string> alias_overrides;  // see set_alias_overrides()
   std::unordered_map<ClusterId, InstanceKey> masters{};        // see TopologyInputs
+  std::vector<InstanceKey> unreachable{};                      // at their last probe
+  // For predictions: restore() takes the other servers for reachable now, as if they had just been probed.
+  bool is_present = false;
 };
 
 // Whether a channel of a server comes from outside its cluster. Without an answer, the channel stays what it was at the

@@ -54,8 +54,10 @@ inline Error make_error(Errc code, std::string context) {
   return {make_error_code(code), std::move(context)};
 }
 
-// True when the same call may succeed later without anybody changing anything.
+// True when nothing has happened, and the same call may succeed later.
 [[nodiscard]] bool is_retryable(const Error& error) noexcept;
+// The same, or its outcome is unknown. Repeat only a call that may take effect twice, such as a read.
+[[nodiscard]] bool is_transient(const Error& error) noexcept;
 // True when the effect of the statement may or may not have happened.
 [[nodiscard]] bool is_outcome_unknown(const Error& error) noexcept;
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "topology/discovery.hpp"
 #include "topology/supervisor/order.hpp"
 #include "topology/supervisor/policy.hpp"
 #include "topology/topology.hpp"
@@ -22,6 +23,9 @@ class Inspector {
   [[nodiscard]] static Result<Inspector> scan(const InstanceKey& seed, const mysql::Credentials& account);
   // The same with the account and TLS options of policy.probe. what_if() and dry_run() follow the policy.
   [[nodiscard]] static Result<Inspector> scan(const InstanceKey& seed, const supervisor::SupervisorPolicy& policy);
+  // Connects to no server, and takes each for what it was when the memory was made. The memory may come from memory(),
+  // from load_memory() in topology/stored_observation.hpp, or from observations of your own.
+  [[nodiscard]] static Inspector from(DiscoveryMemory memory, const supervisor::SupervisorPolicy& policy);
 
   Inspector(Inspector&&) noexcept;
   Inspector& operator=(Inspector&&) noexcept;
@@ -29,6 +33,8 @@ class Inspector {
 
   // As scan() found it; never null.
   [[nodiscard]] std::shared_ptr<const Topology> topology() const;
+  // For from() and save_memory().
+  [[nodiscard]] DiscoveryMemory memory() const;
   // What the death of these servers would do to each of their clusters. Connects to no server.
   // Errors: Errc::invalid_argument if there are none, or one is not in the topology.
   [[nodiscard]] Result<std::vector<supervisor::WhatIf>> what_if(const std::set<InstanceKey>& dead) const;

@@ -56,6 +56,12 @@ class Supervisor {
   // The outcomes so far and the running steps of this program's recoveries, without ids.
   [[nodiscard]] std::vector<RecoveryStep> live_steps() const;
   [[nodiscard]] std::vector<RunningOperation> running() const;
+  // Has the operation with this Request::id undo its changes, or a drain stop after its present step. Does not wait;
+  // the reason becomes the operation's message. Errors: Errc::invalid_argument if none is running; Errc::unsafe after
+  // the point of no return of a takeover, the first change of a rebuild, or an interruption.
+  [[nodiscard]] Result<void> abort(std::string_view id, const std::string& reason);
+  // The ids of the operations that have a journal, and are therefore resumed. Errors: those of the store.
+  [[nodiscard]] boost::asio::awaitable<Result<std::set<std::string>>> journaled_ids();
 
   // Ignores filters, downtimes, earlier recoveries and the global switch. Returns when the hooks have ended.
   // Errors: the server needs no recovery, or one of its cluster is running.

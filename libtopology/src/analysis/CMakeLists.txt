@@ -14,5 +14,5 @@ target_sources(topology_core PUBLIC FILE_SET HEADERS FILES
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_codes.hpp"
   "${PROJECT_SOURCE_DIR}/libtopology/include/topology/analysis_facts.hpp"
-  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/replica_health.hpp"
-  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/replication_links.hpp")
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/detail/replica_health.hpp"
+  "${PROJECT_SOURCE_DIR}/libtopology/include/topology/detail/replication_links.hpp")

@@ -8,7 +8,7 @@
 
 #include "analysis/evidence_text.hpp"
 #include "analysis/facts.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "analysis/replica_word.hpp"
 #include "core/error_numbers.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology {
 namespace {

@@ -1,5 +1,5 @@
 // Checks each replica and its sources, and delays the changes of its health.
-#include "topology/replica_health.hpp"
+#include "topology/detail/replica_health.hpp"
 
 #include <algorithm>
 #include <utility>

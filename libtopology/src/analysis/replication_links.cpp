@@ -1,5 +1,5 @@
 // Follows the edges of the topology snapshot.
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -3,7 +3,7 @@
 
 #include "analysis/facts.hpp"
 #include "analysis/name_list.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology {
 namespace {

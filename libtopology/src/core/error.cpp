@@ -71,9 +71,13 @@ std::ostream& operator<<(std::ostream& out, const Error& error) {
   return out << error.message();
 }
 
-bool is_retryable(const Error& error) noexcept {
+bool is_transient(const Error& error) noexcept {
   return error.code == Errc::name_resolution || error.code == Errc::connection_failed ||
          error.code == Errc::connection_lost || error.code == Errc::timeout;
+}
+
+bool is_retryable(const Error& error) noexcept {
+  return is_transient(error) && !is_outcome_unknown(error);
 }
 
 bool is_outcome_unknown(const Error& error) noexcept {

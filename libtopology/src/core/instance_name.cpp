@@ -1,5 +1,5 @@
 // Spellings of host names (RFC 4343: letters in any case; RFC 1034: a dot at the end) and of IPv6 addresses (RFC 4291).
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 #include <arpa/inet.h>
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "topology/outside_source.hpp"
+#include "topology/detail/outside_source.hpp"
 
 namespace topology {
 

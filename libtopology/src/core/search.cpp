@@ -1,5 +1,5 @@
 // Searching is a scan: a fleet has thousands of instances, not millions.
-#include "topology/search.hpp"
+#include "topology/detail/search.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,5 +1,5 @@
 // Single quotes keep everything but themselves.
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace topology {

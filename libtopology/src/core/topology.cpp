@@ -8,7 +8,7 @@
 #include "core/errant_gtid.hpp"
 #include "core/topology_clusters.hpp"
 #include "core/topology_edges.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 namespace {

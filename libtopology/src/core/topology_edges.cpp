@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 #include "topology/problems.hpp"
 
 namespace topology {

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "core/server_start.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 

@@ -6,7 +6,7 @@
 
 #include "discovery/fleet.hpp"
 #include "discovery/outside_names.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 

@@ -194,6 +194,7 @@ void Fleet::restore(DiscoveryMemory memory) {
   inputs_.masters = std::move(memory.masters);
   inputs_.inherit_aliases();
   rewind_future_times(memory.observations, std::chrono::system_clock::now());
+  const std::set<InstanceKey> unreachable(memory.unreachable.begin(), memory.unreachable.end());
   for (auto& remembered : memory.observations) {
     if (!remembered.key.is_valid() || policy_.ignore(remembered.key)) {
       continue;
@@ -206,8 +207,14 @@ void Fleet::restore(DiscoveryMemory memory) {
       continue;
     }
     entry->restored = true;
+    const bool is_unreachable = unreachable.contains(remembered.key);
     remembered.key = entry->key;
     remembered.check.last_check_valid = false;
+    if (memory.is_present && remembered.instance && !is_unreachable) {
+      const auto now = std::chrono::system_clock::now();
+      remembered.check = {
+          .last_attempted = now, .last_checked = now, .last_seen = now, .last_check_valid = true, .error = ""};
+    }
     entry->observation = std::make_shared<const Observation>(std::move(remembered));
   }
   for (const auto& [key, entry] : entries_) {
@@ -225,6 +232,9 @@ DiscoveryMemory Fleet::memory() {
   DiscoveryMemory memory{{}, cluster_ids_, aliases_, domains_, inputs_.alias_overrides, inputs_.masters};
   for (const auto& node : snapshot->nodes()) {
     memory.observations.push_back(*node.observation);
+    if (!node.observation->check.last_check_valid) {
+      memory.unreachable.push_back(node.key());
+    }
   }
   return memory;
 }

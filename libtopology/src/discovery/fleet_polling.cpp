@@ -8,7 +8,7 @@
 #include "discovery/fleet.hpp"
 #include "discovery/master_changes.hpp"
 #include "discovery/poll_schedule.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 #include "topology/transaction_set.hpp"
 
 namespace topology {

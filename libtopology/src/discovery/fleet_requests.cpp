@@ -5,7 +5,7 @@
 
 #include "core/pause.hpp"
 #include "discovery/fleet.hpp"
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 

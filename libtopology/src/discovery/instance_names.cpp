@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 

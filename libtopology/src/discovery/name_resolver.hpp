@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "topology/detail/host_book.hpp"
 #include "topology/discovery.hpp"
-#include "topology/mysql/host_book.hpp"
 
 namespace topology {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "topology/instance_name.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace topology {
 namespace {

@@ -30,12 +30,13 @@ struct RememberedFleet {
   Pairs<ClusterId, std::string> domains{};
   Pairs<ClusterId, std::string> alias_overrides{};
   Pairs<ClusterId, InstanceKey> masters{};
+  std::vector<InstanceKey> unreachable{};
 };
 
 // These names are a stored format: only add to them.
 BOOST_DESCRIBE_STRUCT(RememberedInstance, (), (key, last_seen, observation))
 BOOST_DESCRIBE_STRUCT(RememberedFleet, (),
-                      (version, instances, cluster_ids, aliases, domains, alias_overrides, masters))
+                      (version, instances, cluster_ids, aliases, domains, alias_overrides, masters, unreachable))
 
 constexpr int memory_version = 1;
 
@@ -55,6 +56,7 @@ std::string memory_to_stored(const DiscoveryMemory& memory) {
   fleet.domains.assign(memory.domains.begin(), memory.domains.end());
   fleet.alias_overrides.assign(memory.alias_overrides.begin(), memory.alias_overrides.end());
   fleet.masters.assign(memory.masters.begin(), memory.masters.end());
+  fleet.unreachable = memory.unreachable;
   return stored::to_text(fleet);
 }
 
@@ -87,6 +89,7 @@ Result<DiscoveryMemory> memory_from_stored(std::string_view text) {
   memory.domains.insert(fleet->domains.begin(), fleet->domains.end());
   memory.alias_overrides.insert(fleet->alias_overrides.begin(), fleet->alias_overrides.end());
   memory.masters.insert(fleet->masters.begin(), fleet->masters.end());
+  memory.unreachable = fleet->unreachable;
   return memory;
 }
 

@@ -27,7 +27,7 @@ ApplierBlocker blocker_of(const mysql::ApplierThread& thread, const ServerState&
 
 // An account that may not ask would otherwise be unable to move any replica.
 ApplierBlocker blocker_after(const Error& error) {
-  return is_retryable(error) ? ApplierBlocker::unknown : ApplierBlocker::none;
+  return is_transient(error) ? ApplierBlocker::unknown : ApplierBlocker::none;
 }
 
 boost::asio::awaitable<ApplierBlocker> find_blocker(Server& replica, bool stands_still) {

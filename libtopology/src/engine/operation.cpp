@@ -163,7 +163,10 @@ Task Operation::read_all(const std::vector<Server*>& servers) {
 
 Result<void> Operation::check_canceled() const {
   if (ports.handle->is_canceled && !ports.handle->is_committed) {
-    return make_error(Errc::canceled, "canceled, because the cluster is being recovered or this program is stopping");
+    const auto& reason = ports.handle->abort_reason;
+    return make_error(
+        Errc::canceled,
+        reason.empty() ? "canceled, because the cluster is being recovered or this program is stopping" : reason);
   }
   return {};
 }
@@ -374,7 +377,7 @@ Done Operation::commit(Server& server, Changes changes) {
       has_committed_ = true;
     }
   }
-  if (!done && !is_retryable(done.error()) && !is_left) {
+  if (!done && !is_transient(done.error()) && !is_left) {
     pending = std::move(undo);
   } else if (!done) {
     has_committed_ = true;  // what is pending is finished later

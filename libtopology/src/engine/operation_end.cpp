@@ -67,7 +67,7 @@ Done Operation::settle(Server& server) {
       start->threads = mysql::ReplicationThreads::applier;  // only its receiver is a danger
       continue;
     }
-    if (!done && (is_left || is_retryable(done.error()))) {
+    if (!done && (is_left || is_transient(done.error()))) {
       break;
     }
     has_committed_ = has_committed_ || !done;  // it is not as it was

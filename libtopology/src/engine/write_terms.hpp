@@ -5,7 +5,7 @@
 #include "recovery/data_mark.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/write_term.hpp"
-#include "topology/outside_source.hpp"
+#include "topology/detail/outside_source.hpp"
 
 namespace topology {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "topology/detail/host_book.hpp"
 #include "topology/error.hpp"
 #include "topology/mysql/connect_options.hpp"
-#include "topology/mysql/host_book.hpp"
 
 namespace topology::mysql {
 

@@ -1,5 +1,5 @@
 // Host name look-ups with a memory.
-#include "topology/mysql/host_book.hpp"
+#include "topology/detail/host_book.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>

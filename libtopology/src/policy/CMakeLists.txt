@@ -53,4 +53,4 @@ target_sources(topology_supervisor PRIVATE
   stalled_master.cpp
   step_remarks.cpp
   stream_replica.cpp)
-orchestrator_add_headers(topology supervisor supervisor/imported_cluster.hpp supervisor/recommendations.hpp)
+orchestrator_add_headers(topology supervisor detail/imported_cluster.hpp detail/recommendations.hpp)

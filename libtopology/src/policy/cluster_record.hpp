@@ -9,9 +9,9 @@
 
 #include "policy/member_note.hpp"
 #include "recovery/write_term.hpp"
+#include "topology/detail/outside_source.hpp"
 #include "topology/durability.hpp"
 #include "topology/mysql/change.hpp"
-#include "topology/outside_source.hpp"
 #include "topology/supervisor/records.hpp"
 #include "topology/topology.hpp"
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "topology/mysql/log_event.hpp"
+#include "topology/detail/log_event.hpp"
 #include "topology/server_version.hpp"
 #include "topology/transaction_set.hpp"
 

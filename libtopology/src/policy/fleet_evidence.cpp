@@ -5,8 +5,8 @@
 #include <chrono>
 
 #include "core/other_names.hpp"
+#include "topology/detail/replication_links.hpp"
 #include "topology/problems.hpp"
-#include "topology/replication_links.hpp"
 #include "topology/supervisor/policy.hpp"
 
 namespace topology::supervisor {

@@ -9,7 +9,7 @@
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology::supervisor {
 namespace {

@@ -1,5 +1,5 @@
 // The record names no writer, so that the first probes decide that, as in any new cluster.
-#include "topology/supervisor/imported_cluster.hpp"
+#include "topology/detail/imported_cluster.hpp"
 
 #include "policy/cluster_record.hpp"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "topology/detail/replication_links.hpp"
 #include "topology/operations/table.hpp"
-#include "topology/replication_links.hpp"
 
 namespace topology::supervisor {
 

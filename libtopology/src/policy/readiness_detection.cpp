@@ -8,7 +8,7 @@
 #include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology::supervisor {
 

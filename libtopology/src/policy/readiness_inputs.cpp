@@ -6,8 +6,8 @@
 
 #include "core/format.hpp"
 #include "policy/obstacles.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"
-#include "topology/shell_command.hpp"
 
 namespace topology::supervisor {
 

@@ -7,8 +7,8 @@
 #include "policy/readiness_action.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
+#include "topology/detail/recommendations.hpp"
 #include "topology/remedy.hpp"
-#include "topology/supervisor/recommendations.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {

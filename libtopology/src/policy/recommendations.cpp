@@ -1,5 +1,5 @@
 // Asks the rules of readiness, and the table of privileges.
-#include "topology/supervisor/recommendations.hpp"
+#include "topology/detail/recommendations.hpp"
 
 #include <algorithm>
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "core/format.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace topology::supervisor {
 namespace {

@@ -5,7 +5,7 @@
 #include "core/server_start.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology::supervisor {
 

@@ -1,5 +1,5 @@
 // The keys are written like those of the legacy interface, which has no certificates.
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>

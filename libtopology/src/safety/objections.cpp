@@ -4,7 +4,7 @@
 
 #include "core/format.hpp"
 #include "safety/rules.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace topology::safety {
 

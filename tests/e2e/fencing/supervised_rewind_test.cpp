@@ -4,8 +4,8 @@
 
 #include "catch.hpp"
 #include "fencing/unacknowledged_commit.hpp"
+#include "topology/detail/recommendations.hpp"
 #include "topology/rewind.hpp"
-#include "topology/supervisor/recommendations.hpp"
 
 namespace {
 

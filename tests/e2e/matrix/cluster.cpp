@@ -6,7 +6,7 @@
 
 #include "matrix/conflicting_clients.hpp"
 #include "sandbox/data_template.hpp"
-#include "topology/supervisor/recommendations.hpp"
+#include "topology/detail/recommendations.hpp"
 #include "wait_until.hpp"
 
 namespace e2e::matrix {

@@ -157,6 +157,13 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
   Outcome<std::vector<orchestrator::state::RecoveryStep>> recovery_steps(std::string recovery_uid) override {
     co_return state_.steps(recovery_uid);
   }
+  Outcome<std::vector<orchestrator::state::Operation>> operations(orchestrator::state::OperationQuery query) override {
+    co_return state_.operations(query);
+  }
+  Outcome<orchestrator::state::EventPage> events_after(std::uint64_t id,
+                                                       std::chrono::steady_clock::time_point) override {
+    co_return state_.events_after(id);
+  }
   Outcome<std::vector<orchestrator::state::BlockedRecovery>> blocked_recoveries() override {
     co_return state_.all<orchestrator::state::BlockedRecovery>();
   }
@@ -168,7 +175,9 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
     const auto bytes = orchestrator::state::encode_commands(commands, state_.version().value());
     const orchestrator::state::Proposal proposal{state_.applied().value() + 1, bytes.value()};
     auto answers = state_.apply(std::span(&proposal, 1), proposal.index).value();
-    annotations_ = std::make_shared<const orchestrator::state::Annotations>(state_.annotations().value());
+    auto annotations = *annotations_;
+    state_.annotation_changes().value().apply_to(annotations);
+    annotations_ = std::make_shared<const orchestrator::state::Annotations>(std::move(annotations));
     revision_ = proposal.index;
     return answers.front();
   }
@@ -237,6 +246,12 @@ class NoOperations : public orchestrator::api::Operations {
     co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");
   }
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override { return {}; }
+  [[nodiscard]] topology::Result<void> abort(const std::string&, const std::string&) override {
+    return topology::make_error(topology::Errc::invalid_argument, "it is not running");
+  }
+  boost::asio::awaitable<topology::Result<std::set<std::string>>> journaled_ids() override {
+    co_return std::set<std::string>();
+  }
   boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> drain(
       topology::supervisor::DrainRequest) override {
     co_return topology::make_error(topology::Errc::unsupported, "this server changes no replication");

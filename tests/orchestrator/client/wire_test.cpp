@@ -38,11 +38,11 @@ void for_each_type(Visit visit) {
   visit(topology::ClusterInfo(), "ClusterInfo", 2);  // id, pause
   visit(topology::Error(), "Cause", 1);              // is_port_closed
   visit(topology::operations::ReplicaResult(), "ReplicaResult", 0);
-  // The message is beside the report; five members are for the supervisor's own use.
-  visit(topology::operations::Report(), "OperationReport", 6);
+  // The message is beside the report; so is topology_version. Five members are for the supervisor's own use.
+  visit(topology::operations::Report(), "OperationReport", 7);
   visit(topology::operations::Statement(), "Statement", 0);
   visit(topology::recovery::StepReport(), "OperationStep", 0);
-  visit(topology::supervisor::DrainReport(), "DrainReport", 0);
+  visit(topology::supervisor::DrainReport(), "DrainReport", 1);
   visit(topology::supervisor::MemberStatus(), "MemberStatus", 0);
   visit(topology::supervisor::SourceStatus(), "SourceStatus", 0);
   visit(topology::supervisor::GuestStatus(), "GuestStatus", 0);

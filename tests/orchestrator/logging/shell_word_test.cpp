@@ -1,7 +1,7 @@
 // What a person copies from a message is taken by the shell as it stands there.
 #include "catch.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"
-#include "topology/shell_command.hpp"
 #include "topology/text.hpp"
 
 TEST_CASE("A word is quoted where the shell would see more in it") {

@@ -6,7 +6,7 @@ target_compile_definitions(state_test PRIVATE GOLDEN_COMMANDS="${CMAKE_CURRENT_S
   STATE_REFERENCE="${CMAKE_CURRENT_SOURCE_DIR}/state-tables.md")
 
 # What every database must do: one suite, run over each.
-add_library(state_contract OBJECT commands_test.cpp history_test.cpp recovery_commands_test.cpp sample_commands.cpp
+add_library(state_contract OBJECT commands_test.cpp events_test.cpp history_test.cpp recovery_commands_test.cpp sample_commands.cpp
   snapshot_test.cpp state_test.cpp)
 orchestrator_configure_test_target(state_contract)
 orchestrator_compile_tests_together(state_contract)

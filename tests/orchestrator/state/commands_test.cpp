@@ -27,6 +27,7 @@ std::string printed(const Answer& answer) {
 
 TEST_CASE("Every command is applied and leaves the state usable") {
   const auto state = empty_state();
+  must_apply(*state, RaiseVersion{static_cast<std::uint64_t>(state_version)});
   for (const auto& command : one_of_each_command()) {
     CAPTURE(name_of(command));
     // Raising the version would end the test's program's part in the group.

@@ -174,7 +174,7 @@ TEST_CASE("An older schema is upgraded, a migration that was cut off goes on, a 
     const auto error = open_error(options_for(owned.database));
     CHECK(error.code == Errc::program_too_old);
     CHECK(error.context ==
-          "the group uses version 99 of the state, this program knows up to version 3; other nodes run orchestrator "
+          "the group uses version 99 of the state, this program knows up to version 4; other nodes run orchestrator "
           "9.1.0");
     CHECK(server().query("SELECT version FROM " + owned.database + ".schema_version").scalar() == "99");
   }
@@ -308,7 +308,9 @@ TEST_CASE("A database that has lost what it had committed is noticed, and applie
   ServerState owned;
   for (int i = 1; i <= 2; ++i) REQUIRE(propose(*owned.state, put(std::to_string(i))).has_value());
   must_apply(*owned.state, SetClusterAlias{{"c1", "lost"}});
-  CHECK(owned.state->annotations().value().cluster_aliases.size() == 1);
+  Annotations annotations;
+  owned.state->annotation_changes().value().apply_to(annotations);
+  CHECK(annotations.cluster_aliases.size() == 1);
   // What a server that does not sync its commits has after it died.
   server().execute("DELETE FROM " + owned.database + ".cluster_alias");
   server().execute("UPDATE " + owned.database + ".applied_index SET log_index = 1");
@@ -320,7 +322,8 @@ TEST_CASE("A database that has lost what it had committed is noticed, and applie
   CHECK(lost.error().context == "applied up to 3, and now 1");
   CHECK_FALSE(is_retryable(lost.error().code));
   CHECK(owned.state->applied().value() == 1);
-  CHECK(owned.state->annotations().value().cluster_aliases.empty());
+  owned.state->annotation_changes().value().apply_to(annotations);
+  CHECK(annotations.cluster_aliases.empty());
   const Proposal again{2, bytes};
   CHECK(owned.state->apply(std::span(&again, 1), 2).has_value());
 }

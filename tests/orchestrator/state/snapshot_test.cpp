@@ -78,8 +78,9 @@ TEST_CASE("A snapshot goes into an empty or a filled state, and gives the same b
 
 TEST_CASE("The annotations follow each command and each restore") {
   const auto state = empty_state();
+  Annotations read;
   const auto count = [&] {
-    const auto read = state->annotations().value();
+    state->annotation_changes().value().apply_to(read);
     return read.downtimes.size() + read.candidates.size() + read.maintenances.size() + read.tags.size() +
            read.unresolved_hostnames.size() + read.pools.size() + read.cluster_aliases.size() +
            read.protections.size() + read.unprotected_by.size() + read.pauses.size();
@@ -177,7 +178,7 @@ TEST_CASE("What is no snapshot is an error") {
   CHECK(problem_of(std::string("\x01\x02\x00", 3)) == "complete");
   CHECK(problem_of(std::string("\x01\x02\x00\x00", 4)) == "snapshot: goes on after its end");
   CHECK(problem_of("\x09") == "snapshot: form 9");
-  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 3");
+  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 4");
   CHECK(problem_of("\x01\x02\x63") == "snapshot: no table 99 in version 2");
   CHECK(problem_of("\x01\x02\x14") == "snapshot: no table 20 in version 2");  // how far a backend is stays there
   CHECK(problem_of("\x01\x02\x04\x03zzz") == "snapshot: key_value: malformed");

@@ -1,5 +1,5 @@
 // Which replicas may serve reads, and when that changes.
-#include "topology/replica_health.hpp"
+#include "topology/detail/replica_health.hpp"
 
 #include <set>
 

@@ -1,5 +1,5 @@
 // Look-ups against a real DNS server, answering and silent.
-#include "topology/mysql/host_book.hpp"
+#include "topology/detail/host_book.hpp"
 
 #include <memory>
 

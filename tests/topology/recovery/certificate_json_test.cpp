@@ -1,5 +1,5 @@
 // What is written of a certificate, and read again by the next leader.
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 
 #include "catch.hpp"
 

@@ -5,8 +5,8 @@
 
 #include "catch.hpp"
 #include "replicas.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/durability.hpp"
-#include "topology/recovery/certificate_json.hpp"
 
 using namespace topology_test;
 using namespace std::chrono_literals;

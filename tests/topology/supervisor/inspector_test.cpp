@@ -4,6 +4,7 @@
 #include "catch.hpp"
 #include "sandbox/process.hpp"
 #include "sandbox_server.hpp"
+#include "topology/stored_observation.hpp"
 #include "wait_until.hpp"
 
 namespace topology {
@@ -52,6 +53,27 @@ TEST_CASE("An inspector reads the whole topology from any seed, and predicts wit
                        30s);
   CHECK_THAT(sandbox::last_lines(log, 10), Catch::Matches(servers[1].endpoint() + " 36\\d\\d\\n?"));
 #endif
+}
+
+TEST_CASE("A saved topology gives the same prediction without its servers") {
+  sandbox::Topology servers(test::of_flavour(sandbox::star(3)));
+  const auto key = [&](std::size_t index) { return test::key_of(servers[index]); };
+  auto settings = std::make_shared<mysql::ProbeSettings>();
+  settings->credentials = test::credentials_of(sandbox::recovery_account());
+  const SupervisorPolicy policy(settings);
+  const auto live = Inspector::scan(key(0), policy).value();
+  const auto successor = live.what_if({key(0)}).value().at(0).successor.value();
+  const auto saved = memory_to_stored(live.memory());
+  for (auto& each : servers.servers()) each.kill();
+
+  auto memory = memory_from_stored(saved).value();
+  const auto outcome = Inspector::from(memory, policy).what_if({key(0)}).value().at(0);
+  CAPTURE(outcome.obstacles);
+  CHECK(outcome.successor == successor);
+  CHECK(outcome.survives());
+  memory.unreachable = {successor};
+  memory = memory_from_stored(memory_to_stored(memory)).value();
+  CHECK(Inspector::from(memory, policy).what_if({key(0)}).value().at(0).successor == key(successor == key(1) ? 2 : 1));
 }
 
 }  // namespace topology

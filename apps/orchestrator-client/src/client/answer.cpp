@@ -186,6 +186,7 @@ std::string lines_of(const Command& command, const Options& options, const json:
     case Output::drained:
     case Output::undrained:
     case Output::steps:
+    case Output::operations:
     case Output::nothing:
       return {};
     case Output::promoted_key:

@@ -5,7 +5,7 @@
 
 #include "client/answer.hpp"
 #include "client/instance_argument.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

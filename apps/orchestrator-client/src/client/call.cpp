@@ -47,7 +47,8 @@ bool prints_whole_answer(Output output) {
                               Output::keys_replicating, Output::key_if_replicating,
                               Output::key_if_stopped,   Output::most_frequent_field,
                               Output::overview,         Output::drained,
-                              Output::undrained,        Output::steps};
+                              Output::undrained,        Output::steps,
+                              Output::operations};
   return std::ranges::count(others, output) == 0;
 }
 
@@ -62,7 +63,8 @@ Result<std::string> as_json(const Result<std::string>& result, const HttpAnswer&
 }
 
 std::chrono::milliseconds time_limit(const Command& command, const Options& options) {
-  if (command.name == "rebuild" && !options.is_timeout_given) return default_rebuild_timeout;
+  if ((command.name == "rebuild" || command.name == "follow-operation") && !options.is_timeout_given)
+    return default_rebuild_timeout;
   // The leader gives up first, so that it can say what it has waited for.
   if (command.output == Output::drained || command.output == Output::undrained) {
     return options.recovery_timeout + std::chrono::seconds(3);

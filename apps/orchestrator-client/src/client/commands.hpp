@@ -72,6 +72,7 @@ enum class Output {
   drained,              // the servers that can be stopped, or the plan of a dry run
   undrained,            // the servers that are in service again, or the plan of a dry run
   steps,                // what several calls have done, one a line; there is no route
+  operations,           // the fields of each operation between tabs; there is no legacy route
 };
 
 enum class Effect {

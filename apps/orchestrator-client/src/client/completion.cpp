@@ -11,7 +11,7 @@
 #include "client/known_names.hpp"
 #include "client/names.hpp"
 #include "client/topics.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

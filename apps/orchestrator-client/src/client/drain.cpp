@@ -6,7 +6,7 @@
 #include <set>
 
 #include "client/progress.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -9,7 +9,7 @@
 #include "client/nearest.hpp"
 #include "client/report.hpp"
 #include "client/topics.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -62,6 +62,8 @@ std::string_view output_text(const Command& command) {
       return "a line for each server; with --dry-run, the steps";
     case Output::steps:
       return "a line for each step, and the verdict";
+    case Output::operations:
+      return "id, time, state, operation, server, user and message between tabs, a line each";
     case Output::help:
       return "options and commands";
     case Output::api_url:

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 

@@ -12,8 +12,8 @@
 #include "client/instance_argument.hpp"
 #include "client/known_names.hpp"
 #include "client/nearest.hpp"
-#include "orchestrator/text.hpp"
-#include "topology/instance_name.hpp"
+#include "orchestrator/detail/text.hpp"
+#include "topology/detail/instance_name.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -6,7 +6,7 @@
 #include "client/answer.hpp"
 #include "client/progress.hpp"
 #include "client/report.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "topology/operations/table.hpp"
 
 namespace orchestrator::client {

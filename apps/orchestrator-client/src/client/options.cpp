@@ -12,7 +12,7 @@
 #include "client/instance_argument.hpp"
 #include "client/nearest.hpp"
 #include "client/positional.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -164,7 +164,7 @@ constexpr std::array rows{
   Row{{'\0', "to-ca-file", "FILE", "", "The certificate authority of that group"}, as_name<&Options::standby_ca_file>},
   Row{{'\0', "write-alone-after", "SECONDS", "", "When a master without replicas stops waiting; 0 is never"}, as_name<&Options::write_alone_after>},
   Row{{'\0', "clusters", "REGEX", "", "Limit the token to these clusters"}, checked<keep_clusters>},
-  Row{{'\0', "uid", "UID", "", "A recovery, as audit-recovery prints it"}, as_name<&Options::uid>},
+  Row{{'\0', "uid", "UID", "", "A recovery or an operation, as audit-recovery or operations prints it"}, as_name<&Options::uid>},
   Row{{'\0', "kill", "SERVERS", "", "Simulate the failure of these servers (comma-separated)"}, as_name<&Options::kill>},
   Row{{'\0', "kill-dc", "NAME", "", "Simulate the failure of a data center"}, as_name<&Options::kill_dc>},
   Row{{'\0', "dc", "NAME", "", "All servers of a data center"}, as_name<&Options::data_center>},

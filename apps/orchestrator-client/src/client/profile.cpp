@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

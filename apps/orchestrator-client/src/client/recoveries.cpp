@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/json_access.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::client {

@@ -7,7 +7,7 @@
 
 #include "client/commands.hpp"
 #include "client/instance_argument.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -125,7 +125,7 @@ constexpr std::array plain_placeholders{
     Plain{"{binlog}", &Options::binlog, "binary log must be provided (-n FILE)"},
     Plain{"{process}", &Options::process, "process must be provided (--process ID)"},
     Plain{"{name}", &Options::name, "name must be provided (--name NAME)"},
-    Plain{"{uid}", &Options::uid, "recovery must be provided (--uid UID); audit-recovery lists them"},
+    Plain{"{uid}", &Options::uid, "id must be provided (--uid UID); audit-recovery and operations list them"},
     Plain{"{role}", &Options::role, "role must be provided (--role viewer, operator or admin)"},
 };
 

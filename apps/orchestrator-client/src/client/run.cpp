@@ -12,7 +12,7 @@
 #include "client/names.hpp"
 #include "client/option_check.hpp"
 #include "client/reference.hpp"
-#include "orchestrator/user_name.hpp"
+#include "orchestrator/detail/user_name.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -10,7 +10,7 @@
 #include "client/instance_argument.hpp"
 #include "client/json_access.hpp"
 #include "client/shell_values.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -7,8 +7,8 @@
 #include <array>
 #include <cstdlib>
 
-#include "orchestrator/text.hpp"
-#include "orchestrator/user_name.hpp"
+#include "orchestrator/detail/text.hpp"
+#include "orchestrator/detail/user_name.hpp"
 
 namespace orchestrator::client {
 namespace {

@@ -1,8 +1,8 @@
 // The standby's group is reached with the same login as the primary's, unless options give another one.
 #include "client/sites.hpp"
 
+#include "orchestrator/detail/text.hpp"
 #include "orchestrator/switch_site.hpp"
-#include "orchestrator/text.hpp"
 
 namespace orchestrator::client {
 namespace {

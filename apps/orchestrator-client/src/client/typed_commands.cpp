@@ -9,13 +9,14 @@
 #include "client/group.hpp"
 #include "client/instance_argument.hpp"
 #include "client/operation_call.hpp"
+#include "client/operation_history.hpp"
 #include "client/overview.hpp"
 #include "client/readiness.hpp"
 #include "client/recoveries.hpp"
 #include "client/sites.hpp"
 #include "client/stores.hpp"
 #include "client/what_if.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -83,6 +84,7 @@ using In = const Invocation&;
 
 // clang-format off
 constexpr auto typed_rows = std::to_array<TypedRow>({
+  {"abort-operation", abort_operation},
   {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api->acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
   {"ack-lost-protection", [](In in) { return in.api.message_of(in.api->acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
   {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api->tokens())); }},
@@ -95,7 +97,9 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"drain", drain_servers},
   {"explain", [](In in) { return explanation_lines(in.api.wait(in.api->explain(in.cluster()))); }},
   {"failover-readiness", [](In in) { return readiness_lines(in.api.wait(in.api->check_readiness(in.cluster()))); }},
+  {"follow-operation", follow_operation},
   {"kv-status", [](In in) { return store_lines(in.api.wait(in.api->stores(in.cluster()))); }},
+  {"operations", list_operations},
   {"pause", pause_cluster},
   {"promote", run_operation},
   {"protect", protect_cluster},

@@ -8,7 +8,7 @@
 #include "api/health_query.hpp"
 #include "api/recorded_cluster.hpp"
 #include "api/request_values.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api::control {
 

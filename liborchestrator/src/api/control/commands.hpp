@@ -49,6 +49,17 @@ AsyncCommand drain;
 AsyncCommand undrain;
 AsyncCommand retire_servers;
 
+// operation_history.cpp
+// Of ?cluster=; nothing if there is none.
+[[nodiscard]] std::variant<Reply, std::optional<topology::ClusterId>> cluster_in_query(const Call& call,
+                                                                                       const RequestContext& context);
+AsyncCommand list_operations;
+AsyncCommand show_operation;
+AsyncCommand abort_operation;
+
+// events.cpp
+AsyncCommand await_events;
+
 // fleet.cpp
 AsyncCommand discover;
 ImmediateCommand async_discover;

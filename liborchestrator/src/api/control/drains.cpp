@@ -8,10 +8,11 @@
 
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
+#include "api/control/confirmation.hpp"
 #include "api/control/operation_order.hpp"
 #include "api/request_values.hpp"
 #include "api/token_scope.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "shared/simple_duration.hpp"
 #include "state/retired_servers.hpp"
 #include "topology/text.hpp"
@@ -158,24 +159,31 @@ asio::awaitable<topology::Result<void>> prepare_detachment(const ApiServices& se
   co_return failure.empty() ? topology::Result<void>() : topology::make_error(topology::Errc::busy, failure);
 }
 
-asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext context, DrainRequest::Kind kind) {
-  const Call call(services, context.user);
+std::vector<state::Command> drain_audit(const Call& call, const DrainRequest& request,
+                                        const topology::supervisor::DrainReport& report, const std::string& failure) {
+  std::vector<state::Command> entries;
+  for (const auto& server : report.servers) {
+    auto steps = report.steps;
+    std::erase_if(steps, [&](const std::string& step) {
+      return report.servers.size() > 1 && !step.contains(server.to_string());
+    });
+    const auto text = fmt::format("{}{}{}{}", fmt::join(steps, "; "), request.options.force ? " (forced)" : "",
+                                  failure.empty() ? "" : ". ", failure);
+    entries.push_back(audit_line(call, std::string(command_name(request.kind)), server, topology::log_text(text)));
+  }
+  return entries;
+}
+
+asio::awaitable<Reply> carry_out_drain(const Call& call, DrainRequest request, OperationRecord& record) {
+  const auto& services = call.services;
+  const auto kind = request.kind;
   const bool drains = kind == DrainRequest::Kind::drain;
   const bool retires = kind == DrainRequest::Kind::retire;
   const std::string name(command_name(kind));
-  DrainRequest request;
-  request.kind = kind;
-  request.requested_by = context.user;
-  request.is_wanted = context.request.peer.is_there;
-  for (const auto& rejected :
-       {read_drained_servers(call, context, request), read_drain_options(context, request.options)}) {
-    if (rejected) {
-      co_return *rejected;
-    }
-  }
   request.before_detach = [&] { return prepare_detachment(services, request); };
   const auto result = co_await services.operations.drain(request);
   if (!result) {
+    co_await record.end(Reply::unavailable(result.error()), {});
     co_return Reply::unavailable(result.error());
   }
   const auto& report = result->report;
@@ -188,18 +196,6 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
     failure = recorded ? "" : recorded.error().message();
   }
   const bool has_acted = !options.dry_run && !report.steps.empty();
-  for (std::size_t at = 0; has_acted && at < report.servers.size(); ++at) {
-    const auto& server = report.servers[at];
-    auto steps = report.steps;
-    std::erase_if(steps, [&](const std::string& step) {
-      return report.servers.size() > 1 && !step.contains(server.to_string());
-    });
-    auto line =
-        audit_line(call, name, server,
-                   topology::log_text(fmt::format("{}{}{}{}", fmt::join(steps, "; "), options.force ? " (forced)" : "",
-                                                  failure.empty() ? "" : ". ", failure)));
-    co_await record_audit(services, std::move(line));
-  }
   auto reply = Reply::done(options.dry_run ? "Dry run, nothing was changed"
                            : drains        ? "The servers can be stopped"
                            : retires       ? "The servers are retired"
@@ -209,6 +205,43 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
     reply.refusal = result->error.refusal;
   }
   reply.details = reply.report = wire::json_of(report);
+  co_await record.end(reply, has_acted ? drain_audit(call, request, report, failure) : std::vector<state::Command>());
+  co_return reply;
+}
+
+asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext context, DrainRequest::Kind kind) {
+  OperationRecord record(services, context);
+  if (auto earlier = co_await record.join()) {
+    co_return std::move(*earlier);
+  }
+  DrainRequest request;
+  request.kind = kind;
+  request.requested_by = context.user;
+  request.is_wanted = context.request.peer.is_there;
+  for (const auto& rejected :
+       {read_drained_servers(Call(services), context, request), read_drain_options(context, request.options)}) {
+    if (rejected) {
+      co_return *rejected;
+    }
+  }
+  const auto& expected = query_value(context, "expectedTopology");
+  if (request.options.dry_run || !expected.empty()) {
+    co_await refresh_servers(services, request.servers);
+  }
+  const Call call(services, context.user);
+  if (auto outdated = expected.empty() ? "" : reason_for_new_dry_run(call, request.servers, expected);
+      !outdated.empty()) {
+    co_return Reply::failure(ControlErrc::refused, std::move(outdated));
+  }
+  if (!request.options.dry_run) {
+    if (const auto begun = co_await record.begin(call, std::string(command_name(kind)), request.servers.front());
+        !begun) {
+      co_return Reply::unavailable(begun.error());
+    }
+    request.options.id = record.id();
+  }
+  auto reply = co_await carry_out_drain(call, request, record);
+  reply.topology_version = request.options.dry_run ? topology_version(call, request.servers) : "";
   co_return reply;
 }
 

@@ -6,8 +6,8 @@
 #include "api/addressing.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
+#include "topology/detail/search.hpp"
 #include "topology/problems.hpp"
-#include "topology/search.hpp"
 
 namespace orchestrator::api::control {
 

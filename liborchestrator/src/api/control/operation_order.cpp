@@ -11,6 +11,7 @@
 #include "api/plan_json.hpp"
 #include "api/request_values.hpp"
 #include "configuration/pattern.hpp"
+#include "state/operation_end.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::api {
@@ -118,21 +119,48 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   return {};
 }
 
-ControlErrc kind_of_failure(const operations::Report& report) {
-  if (report.end != operations::End::refused) {
-    return report.end == operations::End::unfinished ? ControlErrc::outcome_unknown : ControlErrc::failed;
+std::string answer_json(const Call& call, const OperationOrder& order, const operations::Report& report) {
+  const auto moved = std::ranges::find(report.replicas, order.request.instance, &operations::ReplicaResult::key);
+  const auto index = call.topology->find(order.request.instance);
+  const auto master = index ? call.topology->node(*index).master : std::nullopt;
+  const auto source = moved != report.replicas.end() ? moved->source
+                      : master                       ? call.topology->node(*master).key()
+                                                     : InstanceKey();
+  return report_json(order.request, source, report);
+}
+
+state::Command audit_entry(const Call& before, const OperationOrder& order, const operations::Report& report) {
+  const auto outcome = report.end == operations::End::done ? std::string() : std::string(to_string(report.end)) + ": ";
+  const auto successor =
+      report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
+  std::string overrides = order.request.force ? " (forced)" : "";
+  overrides += order.request.accept_data_loss ? " (data loss accepted)" : "";
+  for (const auto& name : order.request.allow) {
+    overrides += " (allowed: " + name + ")";
   }
-  return report.refusal_kind == operations::RefusalKind::argument ? ControlErrc::invalid_argument
-                                                                  : ControlErrc::refused;
+  // The answer to a switchover keeps the words of the Go program, which suggest a failure.
+  auto message = report.message;
+  if (order.row->kind == operations::Kind::takeover && message.starts_with(order.row->done)) {
+    message.replace(0, order.row->done.size(), "Master switched over");
+  }
+  return audit_line(before, order.request.operation, order.request.instance,
+                    topology::log_text(outcome + message + successor + overrides));
 }
 
 }  // namespace
 
 Reply OperationAnswer::reply() const {
-  return {.error = is_ok ? std::nullopt : std::optional(kind_of_failure(result.report)),
+  return {.error = state::failure_of(result.report),
           .message = message,
           .has_errors = result.report.has_errors(),
           .refusal = std::string(result.report.error.refusal)};
+}
+
+Reply OperationAnswer::full_reply() const {
+  auto full = reply();
+  full.report = report;
+  full.message = full.error ? state::with_details(message, result.report) : message;
+  return full;
 }
 
 Result<std::vector<std::string>> allowed_refusals(const http::RequestContext& context) {
@@ -198,17 +226,25 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
 }
 
 boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& services, OperationOrder order,
-                                                        std::string user) {
-  const Call before(services, std::move(user));
+                                                        OperationRecord& record) {
+  const Call before(services, order.request.requested_by);
+  const bool changes = order.mode == RunMode::carry_out && order.row->changes_servers();
+  if (changes) {
+    if (const auto begun = co_await record.begin(before, order.request.operation, order.request.instance); !begun) {
+      co_return begun.error();
+    }
+    order.request.id = record.id();
+  }
   auto result = co_await services.operations.run(order.request, order.mode);
   if (!result) {
+    co_await record.end(Reply::unavailable(result.error()), {});
     co_return result.error();
   }
   OperationAnswer answer{std::move(*result), false, {}};
   const auto& report = answer.result.report;
-  answer.is_ok = report.end == operations::End::done ||
-                 (report.is_promoted && (report.end == operations::End::partial || !report.error.code));
+  answer.is_ok = !state::failure_of(report);
   answer.message = report.message;
+  answer.report = answer_json(Call(services), order, report);
   if (order.mode == RunMode::dry_run) {
     if (report.is_promoted && report.successor && answer.message.starts_with(order.row->done)) {
       answer.message.replace(
@@ -216,25 +252,12 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
           report.successor->to_string() + " would take the place of " + order.request.instance.to_string());
     }
     answer.message.insert(0, "Dry run, nothing was changed: ");
-  } else if (order.row->changes_servers() && report.end != operations::End::refused) {
-    const auto outcome =
-        report.end == operations::End::done ? std::string() : std::string(to_string(report.end)) + ": ";
-    const auto successor =
-        report.is_promoted && report.successor ? " to " + report.successor->to_string() : std::string();
-    std::string overrides = order.request.force ? " (forced)" : "";
-    overrides += order.request.accept_data_loss ? " (data loss accepted)" : "";
-    for (const auto& name : order.request.allow) {
-      overrides += " (allowed: " + name + ")";
-    }
-    // The answer to a switchover keeps the words of the Go program, which suggest a failure.
-    auto message = report.message;
-    if (order.row->kind == operations::Kind::takeover && message.starts_with(order.row->done)) {
-      message.replace(0, order.row->done.size(), "Master switched over");
-    }
-    auto line = audit_line(before, order.request.operation, order.request.instance,
-                           topology::log_text(outcome + message + successor + overrides));
-    co_await record_audit(services, std::move(line));
   }
+  std::vector<state::Command> audit;
+  if (changes && report.end != operations::End::refused) {
+    audit.push_back(audit_entry(before, order, report));
+  }
+  co_await record.end(answer.full_reply(), std::move(audit));
   co_return answer;
 }
 
@@ -243,19 +266,9 @@ boost::asio::awaitable<Reply> rejoin_command(const ApiServices& services, Reques
   if (!order) {
     co_return Reply::rejected(order.error());
   }
-  const auto answer = co_await perform(services, *order, context.user);
+  OperationRecord record(services, context);
+  const auto answer = co_await perform(services, *order, record);
   co_return answer ? answer->reply() : Reply::unavailable(answer.error());
-}
-
-std::string answer_json(const Call& call, const OperationOrder& order, const OperationAnswer& answer) {
-  const auto& report = answer.result.report;
-  const auto moved = std::ranges::find(report.replicas, order.request.instance, &operations::ReplicaResult::key);
-  const auto index = call.topology->find(order.request.instance);
-  const auto master = index ? call.topology->node(*index).master : std::nullopt;
-  const auto source = moved != report.replicas.end() ? moved->source
-                      : master                       ? call.topology->node(*master).key()
-                                                     : InstanceKey();
-  return report_json(order.request, source, report);
 }
 
 }  // namespace orchestrator::api

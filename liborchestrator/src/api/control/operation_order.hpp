@@ -1,6 +1,7 @@
 // Reads, runs and audits a planned operation, for both APIs.
 #pragma once
 
+#include "api/control/operation_record.hpp"
 #include "api/route_table.hpp"
 #include "topology/operations/table.hpp"
 
@@ -28,19 +29,21 @@ struct OperationAnswer {
   bool is_ok = false;  // also of a takeover that has promoted with errors
   std::string message;
 
+  std::string report{};  // report_json() with the instance's present source
+
   [[nodiscard]] Reply reply() const;
+  // With the report, and with its details in the message of a failure.
+  [[nodiscard]] Reply full_reply() const;
 };
 
 // The names in the parameter "allow", which are separated by commas.
 [[nodiscard]] topology::Result<std::vector<std::string>> allowed_refusals(const http::RequestContext& context);
 
 [[nodiscard]] boost::asio::awaitable<topology::Result<OperationAnswer>> perform(const ApiServices& services,
-                                                                                OperationOrder order, std::string user);
+                                                                                OperationOrder order,
+                                                                                OperationRecord& record);
 
 // The operation "rejoin", which /api/v3/ also offers as an action of an instance.
 AsyncCommand rejoin_command;
-
-// report_json() with the instance's present source.
-[[nodiscard]] std::string answer_json(const Call& call, const OperationOrder& order, const OperationAnswer& answer);
 
 }  // namespace orchestrator::api

@@ -3,7 +3,7 @@
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api::control {
 namespace {

@@ -5,7 +5,7 @@
 #include "api/control/operation_order.hpp"
 #include "api/health_query.hpp"
 #include "api/request_values.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 #include "shared/simple_duration.hpp"
 #include "state/cluster_commands.hpp"
 #include "topology/text.hpp"

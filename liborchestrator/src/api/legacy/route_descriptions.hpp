@@ -101,7 +101,8 @@ inline constexpr auto route_descriptions = [] {
        "[retires](../how-to/rebuild.md#retire-a-server) `?instances=HOST:PORT,…`, and returns `Servers`, `Steps` and "
        "`Warnings`. All take `dry-run` and the [overrides](#parameters); the first two also `dc`, `owner`, `duration`, "
        "`timeout` and `tag`."},
-      {protection, "running-operations", "`Tag`, `Operation`, `Key` and the `Steps` so far of each running operation"},
+      {protection, "running-operations",
+       "`Id`, `Tag`, `Operation`, `Key` and the `Steps` so far of each running operation"},
       {recovery, "recover recover-lite",
        "Recovers the instance, and returns the successor's key. `recover-lite` and `?skipProcesses=true` skip the "
        "hooks."},

@@ -14,6 +14,7 @@
 #include "api/envelope.hpp"
 #include "api/request_values.hpp"
 #include "shared/json_writer.hpp"
+#include "shared/long_poll.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -95,11 +96,9 @@ class Stream {
   Clock::time_point spoke_at_ = Clock::now();
 };
 
-// The wait is short, so that it delays neither a stop nor the move to a new leader.
 asio::awaitable<http::Response> wait_for_change(std::shared_ptr<Streams> streams, http::RequestContext context) {
-  constexpr std::uint64_t most_milliseconds = 2000;
   const auto asked = id_of(query_value(context, "wait")).value_or(0);
-  const auto deadline = Clock::now() + std::chrono::milliseconds(std::min<std::uint64_t>(asked, most_milliseconds));
+  const auto deadline = Clock::now() + std::chrono::milliseconds(std::min<std::uint64_t>(asked, longest_wait.count()));
   const auto told = streams->sequence_of(query_value(context, "cursor"));
   const auto executor = co_await asio::this_coro::executor;
   asio::steady_timer timer(executor);

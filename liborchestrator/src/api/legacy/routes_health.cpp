@@ -6,7 +6,7 @@
 
 #include "api/group_json.hpp"
 #include "api/route_table.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "api/route_table.hpp"
-#include "orchestrator/text.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {

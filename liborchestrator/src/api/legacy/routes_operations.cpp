@@ -93,7 +93,8 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   if (!order || !wants_report) {
     co_return Call(services).envelope.error(order ? wants_report.error().context : order.error().context);
   }
-  const auto answer = co_await perform(services, *order, context.user);
+  OperationRecord record(services, context);
+  const auto answer = co_await perform(services, *order, record);
   const Call call(services);
   if (!answer) {
     co_return call.envelope.error(answer.error().message());
@@ -102,7 +103,7 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   const bool is_rejoin = row.name == "rejoin";  // its dry run is older than the reports
   std::string details = "null";
   if (*wants_report || (order->mode == RunMode::dry_run && !is_rejoin)) {
-    details = answer_json(call, *order, *answer);
+    details = answer->report;
   } else if (!answer->result.recovery_uid.empty()) {
     details = co_await takeover_json(services, answer->result.recovery_uid);
   } else if (answer->is_ok || report.end == operations::End::partial) {

@@ -37,9 +37,9 @@ struct CommandRoute {
   std::vector<std::string> flags{};  // booleans, and the texts of optional_texts
 };
 
-constexpr auto optional_texts =
-    std::to_array<std::string_view>({"allow", "clusters", "durability", "rebuild", "writeAloneAfter", "instances", "dc",
-                                     "owner", "duration", "timeout", "tag", "password", "position"});
+constexpr auto optional_texts = std::to_array<std::string_view>(
+    {"allow", "clusters", "durability", "rebuild", "writeAloneAfter", "instances", "dc", "owner", "duration", "timeout",
+     "tag", "id", "expectedTopology", "password", "position"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -49,7 +49,9 @@ std::vector<CommandRoute> reading_routes() {
       {"clusters/:clusterHint/readiness", "failover-readiness", control::readiness},
       {"clusters/:clusterHint/stores", "kv-status", control::kv_status},
       {"detections", "audit-failure-detection", control::audit_failure_detection, {"id", "clusterAlias", "page"}},
+      {"event-log", "event-log", control::await_events},
       {"instances", "search", control::search},
+      {"operation-history", "operation-history", control::list_operations, {"page"}},
       {"problems", "problems", control::problems},
       {"readiness", "failover-readiness", control::readiness},
       {"recoveries", "audit-recovery", control::audit_recovery, {"uid", "id", "clusterName", "clusterAlias", "page"}},
@@ -67,8 +69,9 @@ api::Command retirement(api::Retirement::Kind kind) {
 std::vector<CommandRoute> action_routes() {
   using enum api::RecoveryCommand;
   const std::vector<std::string> recovery_flags{"dryRun", "acceptDataLoss", "force", "allow"};
-  const std::vector<std::string> drain_flags{"dryRun", "acceptDataLoss", "force",    "allow",   "instances",
-                                             "dc",     "owner",          "duration", "timeout", "tag"};
+  const std::vector<std::string> drain_flags{"dryRun", "acceptDataLoss",  "force",    "allow",   "instances",
+                                             "dc",     "owner",           "duration", "timeout", "tag",
+                                             "id",     "expectedTopology"};
   return {
       {"automation/disable", "disable-global-recoveries", control::disable_recoveries},
       {"automation/enable", "enable-global-recoveries", control::enable_recoveries},
@@ -140,6 +143,7 @@ std::vector<CommandRoute> action_routes() {
        {"promotionRule"}},
       {"instances/:host/:port/tag", "tag", control::put_tag, {}, {"tag"}},
       {"instances/:host/:port/untag", "untag", control::untag, {"tagName"}},
+      {"operation/:operationId/abort", "abort-operation", control::abort_operation},
       {"recoveries/:uid/acknowledge", "ack-recovery", control::ack_one, {}, {"comment"}},
       {"retire", "retire", control::retire_servers, {}, {}, drain_flags},
       {"stores/publish", "submit-masters-to-kv-stores", control::submit_masters},
@@ -259,6 +263,9 @@ void add_command_routes(http::Router& router, const std::shared_ptr<const api::A
     router.add(std::move(route));
   };
   for (const auto& row : reading_routes()) add(row, http::Access::anyone, http::Effect::reads, with_query_fields);
+  // A report has statements, which may contain rows.
+  add({"operation/:operationId", "operation", control::show_operation}, http::Access::authorized, http::Effect::reads,
+      with_query_fields);
   // Each node has its own SSH key.
   add({"instances/:host/:port/copy-check", "copy-check", control::check_copy}, http::Access::authorized,
       http::Effect::reads, with_query_fields, http::Answers::here);

@@ -2,15 +2,10 @@
 #include "api/v3/operation_routes.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
-#include <functional>
-#include <set>
 
-#include "api/cluster_health.hpp"
+#include "api/control/confirmation.hpp"
 #include "api/control/operation_order.hpp"
 #include "api/plan_json.hpp"
 #include "api/reply_json.hpp"
@@ -24,8 +19,8 @@ namespace {
 // The options as read_order() takes them.
 topology::Result<http::Query> operation_options(const std::string& body) {
   constexpr std::array<std::string_view, 3> flags{"dryRun", "force", "acceptDataLoss"};
-  constexpr std::array<std::string_view, 7> texts{
-      "allow", "value", "channel", "pattern", "tag", "expectedTopology", "expectedMaster"};
+  constexpr std::array<std::string_view, 8> texts{"allow", "value", "channel",          "pattern",
+                                                  "tag",   "id",    "expectedTopology", "expectedMaster"};
   boost::system::error_code error;
   const auto value = boost::json::parse(body, error);
   if (error || !value.is_object()) {
@@ -50,89 +45,31 @@ std::vector<topology::InstanceKey> named_servers(const topology::operations::Req
   return request.destination ? std::vector{request.instance, *request.destination} : std::vector{request.instance};
 }
 
-// With the cluster that a former master would rejoin.
-std::set<topology::ClusterIndex> affected_clusters(const api::Call& call,
-                                                   const topology::operations::Request& request) {
-  const auto former = api::former_masters(call);
-  std::set<topology::ClusterIndex> clusters;
-  for (const auto& key : named_servers(request)) {
-    if (const auto index = call.topology->find(key)) {
-      const auto own = call.topology->node(*index).cluster;
-      clusters.insert({own, api::home_cluster(call, former, own)});
-    }
+// The best candidate of a switchover depends on the lag, so the version of its dry run is "SHAPE/SUCCESSOR".
+std::string take_confirmed_successor(const std::string& expected, topology::operations::Request& request) {
+  const auto slash = expected.find('/');
+  if (slash == std::string::npos) {
+    return expected;
   }
-  return clusters;
+  const auto successor = topology::parse_instance_key(expected.substr(slash + 1));
+  if (!successor || request.destination.value_or(*successor) != *successor) {
+    return {};
+  }
+  request.destination = *successor;
+  return expected.substr(0, slash);
 }
 
-// Changes when a member joins, leaves, moves, fails, stops replicating or changes read_only; not with positions or lag.
-std::string topology_version(const api::Call& call, const topology::operations::Request& request) {
-  std::string shape;
-  for (const auto cluster : affected_clusters(call, request)) {
-    for (const auto index : call.topology->cluster(cluster).members) {
-      const auto& node = call.topology->node(index);
-      shape += "\n" + node.key().to_string() + (node.observation->check.last_check_valid ? " up " : " down ");
-      if (const auto* const instance = node.instance()) {
-        shape += instance->server_uuid + (instance->read_only ? " ro" : " rw");
-        for (const auto& channel : instance->channels) {
-          shape += " " + channel.source.to_string() + (channel.is_replicating() ? "+" : "-");
-        }
-      }
-    }
+http::Response operation_response(const api::Reply& reply) {
+  if (reply.error) {
+    return api::problem_of(422, reply);
   }
-  return std::to_string(std::hash<std::string>()(shape));
-}
-
-// The last poll may be seconds old. A server that is known to be down is not waited for.
-boost::asio::awaitable<void> probe_named_servers(api::Fleet& fleet, std::vector<topology::InstanceKey> keys) {
-  for (const auto& key : keys) {
-    const auto known = fleet.topology();
-    if (const auto index = known->find(key); index && known->node(*index).observation->check.last_check_valid) {
-      [[maybe_unused]] const auto probed = co_await fleet.refresh(key);
-    }
+  api::JsonWriter out;
+  out.begin_object().key("message").text(reply.message.value_or("")).key("hasErrors").boolean(reply.has_errors);
+  out.key("report").raw(reply.report.empty() ? R"({"End":"done"})" : reply.report);  // one that was too long to store
+  if (!reply.topology_version.empty()) {
+    out.key("topology").text(reply.topology_version);
   }
-}
-
-// The leader keeps trying to rejoin an old master, also one that needs a rebuild. An attempt is short.
-boost::asio::awaitable<void> await_rejoin(const api::Operations& operations, topology::InstanceKey server) {
-  const auto is_rejoin = [&](const topology::supervisor::RunningOperation& each) {
-    return each.request.operation == "rejoin" && each.request.instance == server;
-  };
-  const auto executor = co_await boost::asio::this_coro::executor;
-  boost::asio::steady_timer timer(executor);
-  for (int checks = 100; checks > 0 && std::ranges::any_of(operations.running(), is_rejoin); --checks) {
-    timer.expires_after(std::chrono::milliseconds(50));
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-}
-
-// Empty when the dry run that the caller has seen still applies.
-std::string reason_for_new_dry_run(const api::Call& call, const topology::operations::Request& request,
-                                   const std::string& expected) {
-  if (topology_version(call, request) != expected) {
-    return "The topology has changed since the dry run; nothing was done";
-  }
-  // This operation would wait for the other one, and then run on a topology that the caller has not seen.
-  const auto clusters = affected_clusters(call, request);
-  for (const auto& other : call.services.operations.running()) {
-    const auto index = call.topology->find(other.request.instance);
-    if (index && clusters.contains(call.topology->node(*index).cluster)) {
-      return other.request.operation + " is running on " + other.request.instance.to_string() + "; nothing was done";
-    }
-  }
-  return {};
-}
-
-std::string failure_text(const api::OperationAnswer& answer) {
-  auto text = answer.message;
-  const auto& report = answer.result.report;
-  for (const auto* const details : {&report.errors, &report.lines}) {
-    for (const auto& detail : *details) {
-      if (!text.contains(detail)) {
-        text += "\n" + detail;
-      }
-    }
-  }
-  return text;
+  return api::json_response(out.end_object().take());
 }
 
 boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& services, http::RequestContext context) {
@@ -147,43 +84,42 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
   if (!options) {
     co_return http::problem(400, options.error().context);
   }
-  const auto expected = (*options)["expectedTopology"];
-  options->erase("expectedTopology");
   for (auto& [name, text] : *options) {
     context.request.query[name] = std::move(text);
   }
-  const auto order = read_order(api::Call(services), *row, context);
+  api::OperationRecord record(services, context);
+  if (const auto earlier = co_await record.join()) {
+    co_return operation_response(*earlier);
+  }
+  auto own = context;
+  const auto expected = own.request.query["expectedTopology"];
+  std::erase_if(own.request.query,
+                [](const auto& each) { return each.first == "id" || each.first == "expectedTopology"; });
+  auto order = read_order(api::Call(services), *row, own);
   if (!order) {
     co_return api::problem_of(422, api::Reply::rejected(order.error()));
   }
+  const bool is_takeover = row->kind == topology::operations::Kind::takeover;
+  const auto shape = is_takeover ? take_confirmed_successor(expected, order->request) : expected;
+  const auto servers = named_servers(order->request);
   if (order->mode == api::RunMode::dry_run || !expected.empty()) {
-    co_await await_rejoin(services.operations, order->request.instance);
-    auto keys = named_servers(order->request);
-    co_await probe_named_servers(services.fleet, std::move(keys));
+    co_await api::refresh_servers(services, servers);
   }
   const api::Call before(services);
-  const auto outdated = expected.empty() ? "" : reason_for_new_dry_run(before, order->request, expected);
-  if (!outdated.empty()) {
-    co_return http::problem(409, outdated);
+  if (const auto outdated = expected.empty() ? "" : reason_for_new_dry_run(before, servers, shape); !outdated.empty()) {
+    co_return api::problem_of(409, api::Reply::failure(ControlErrc::refused, outdated));
   }
-  const auto answer = co_await perform(services, *order, context.user);
+  const auto answer = co_await perform(services, *order, record);
   if (!answer) {
     co_return api::problem_of(503, api::Reply::unavailable(answer.error()));
   }
-  auto reply = answer->reply();
-  reply.report = answer_json(api::Call(services), *order, *answer);
-  if (reply.error) {
-    reply.message = failure_text(*answer);
-    co_return api::problem_of(422, reply);
+  auto reply = answer->full_reply();
+  if (order->mode == api::RunMode::dry_run && !reply.error) {
+    const auto& successor = answer->result.report.successor;
+    reply.topology_version =
+        topology_version(before, servers) + (is_takeover && successor ? "/" + successor->to_string() : "");
   }
-  api::JsonWriter out;
-  out.begin_object().key("message").text(answer->message);
-  out.key("hasErrors").raw(answer->result.report.has_errors() ? "true" : "false");
-  out.key("report").raw(reply.report);
-  if (order->mode == api::RunMode::dry_run) {
-    out.key("topology").text(topology_version(before, order->request));
-  }
-  co_return api::json_response(out.end_object().take());
+  co_return operation_response(reply);
 }
 
 boost::asio::awaitable<http::Response> run_switchover(const api::ApiServices& services, http::RequestContext context) {

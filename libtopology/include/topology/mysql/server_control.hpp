@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "topology/binlog_coordinates.hpp"
+#include "topology/detail/log_event.hpp"
 #include "topology/error.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/mysql/failover_settings.hpp"
-#include "topology/mysql/log_event.hpp"
 #include "topology/mysql/result_set.hpp"
 #include "topology/server_state.hpp"
 #include "topology/views.hpp"

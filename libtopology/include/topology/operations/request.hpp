@@ -51,6 +51,10 @@ struct Request {
   // Of a relocate or repair, which Supervisor fills in: the rules of a failover apply instead. The replica moves only
   // if the destination takes writes, and has every transaction that the replica has applied or received.
   bool is_lost_replica = false;
+  // The name by which the operation is followed and aborted. It is kept in the journal.
+  std::string id;
+  // For orchestrator::Control: Report::topology_version of a dry run. The request is refused if that is outdated.
+  std::string expected_topology;
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }
@@ -184,6 +188,8 @@ struct Report {
   RebuildMethod method = RebuildMethod::any;  // once it is chosen
   bool loses_data = false;                    // it needs Request::accept_data_loss
   TransactionSet destroyed{};                 // see DestroyedGtids::gtids
+
+  std::string topology_version{};  // of a dry run through orchestrator::Control; see Request::expected_topology
 
   // Whether it has taken effect, or may have, and parts of it have failed.
   [[nodiscard]] bool has_errors() const noexcept {

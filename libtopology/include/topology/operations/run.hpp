@@ -89,6 +89,7 @@ struct Handle {
   bool is_committed = false;                  // a takeover has passed its point of no return
   std::vector<recovery::StepReport> steps{};  // so far
   std::set<InstanceKey> stopped_replicas{};   // from just before it stops or moves one, until both threads run again
+  std::string abort_reason{};                 // if an operator has canceled it
 };
 
 // Each may be empty.

@@ -20,13 +20,17 @@ struct DrainOptions {
   std::string owner;                                       // of the downtime
   std::chrono::seconds duration = std::chrono::hours(24);  // of the downtime; the drain outlasts it
   std::chrono::seconds timeout = std::chrono::minutes(9);  // of an undrain, for the servers to start and catch up
-  std::string tag;                                         // see operations::Request
+  // As in operations::Request:
+  std::string tag;
+  std::string id;
+  std::string expected_topology;
 };
 
 struct DrainReport {
   std::vector<InstanceKey> servers{};  // sources before their replicas
   std::vector<std::string> steps{};    // that were begun or, in a dry run, would be
   std::vector<std::string> warnings{};
+  std::string topology_version{};  // see operations::Report
 };
 
 }  // namespace topology::supervisor

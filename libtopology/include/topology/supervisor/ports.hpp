@@ -3,6 +3,7 @@
 
 #include "topology/analysis.hpp"
 #include "topology/hook_moment.hpp"
+#include "topology/operations/request.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/server_identity.hpp"
 #include "topology/supervisor/log.hpp"
@@ -49,6 +50,9 @@ struct SupervisorEvents {
   // Under SupervisorPolicy::observes_only: what a recovery of this failure has done on a model. For the audit.
   std::function<void(const Finding&, const recovery::RecoveryReport&, const std::string& message)> on_prediction =
       [](const auto&, const auto&, const auto&) {};
+  // An interrupted operation has been finished, undone or given up. Nobody waits for this report.
+  std::function<void(const operations::Request&, const operations::Report&)> on_interruption_ended = [](const auto&,
+                                                                                                        const auto&) {};
 };
 
 // Only the store is required.

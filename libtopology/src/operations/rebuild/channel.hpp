@@ -2,7 +2,7 @@
 #pragma once
 
 #include "operations/rejoin/attachment.hpp"
-#include "topology/outside_source.hpp"
+#include "topology/detail/outside_source.hpp"
 
 namespace topology::operations {
 

@@ -179,7 +179,7 @@ class Rebuild {
 
   // A lost connection or lease says nothing against a rewind, so the next attempt continues it.
   Error rewind_failure(const Error& error) {
-    needs_copy_ = !is_retryable(error) && error.code != Errc::canceled;
+    needs_copy_ = !is_transient(error) && error.code != Errc::canceled;
     return explained(error, "{} cannot be rewound", server_.key());
   }
 

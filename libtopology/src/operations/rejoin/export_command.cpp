@@ -3,7 +3,7 @@
 #include "operations/rejoin/export_command.hpp"
 
 #include "recovery/transactions.hpp"
-#include "topology/shell_command.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace topology::operations {
 TransactionSet shared_transactions(const ServerState& server, const ServerState& master) {

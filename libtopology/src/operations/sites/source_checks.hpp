@@ -2,7 +2,7 @@
 #pragma once
 
 #include "operations/sites/other_site.hpp"
-#include "topology/outside_source.hpp"
+#include "topology/detail/outside_source.hpp"
 
 namespace topology::operations {
 

@@ -9,7 +9,7 @@
 #include "recovery/assessment.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/probe_group.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology::supervisor {
 

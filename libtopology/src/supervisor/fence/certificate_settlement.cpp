@@ -10,7 +10,7 @@
 #include "core/server_start.hpp"
 #include "recovery/transactions.hpp"
 #include "supervisor/fence/evidence.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
 
@@ -183,7 +183,7 @@ asio::awaitable<std::optional<recovery::Certificate>> CertificateSettlement::che
   }
   const std::function<bool()> is_wanted = [this] { return !is_over_; };
   const auto completed = co_await has_completed_commits(*login, certificate.successor_set, is_wanted);
-  if (is_over_ || (!completed && is_retryable(completed.error()))) {
+  if (is_over_ || (!completed && is_transient(completed.error()))) {
     co_return std::nullopt;
   }
   if (!completed || *completed) {

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "supervisor/fence/certificate_settlement.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/mysql/server_control.hpp"
-#include "topology/recovery/certificate_json.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/supervisor/ports.hpp"
 

@@ -63,6 +63,17 @@ Result<Inspector> Inspector::scan(const InstanceKey& seed, const SupervisorPolic
   return Inspector(std::move(impl));
 }
 
+Inspector Inspector::from(DiscoveryMemory memory, const SupervisorPolicy& policy) {
+  auto impl = std::make_unique<Impl>(policy);
+  memory.is_present = true;
+  impl->discovery.restore(std::move(memory));
+  return Inspector(std::move(impl));
+}
+
+DiscoveryMemory Inspector::memory() const {
+  return impl_->discovery.memory();
+}
+
 std::shared_ptr<const Topology> Inspector::topology() const {
   return impl_->discovery.topology();
 }

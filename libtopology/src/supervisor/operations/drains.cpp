@@ -33,10 +33,12 @@ DrainRun::DrainRun(Drains& shared, DrainRequest asked)
                            [this](const InstanceKey& key) { return find(key) == nullptr ? 0 : find(key)->depth; });
   progress_->request = {command_name(request.kind), request.servers.empty() ? InstanceKey() : request.servers.front()};
   progress_->request.tag = options.tag;
+  progress_->request.id = options.id;
 }
 
 DrainRun::~DrainRun() {
   drains.running.erase(progress_);
+  drains.abort_reasons.erase(options.id);
   for (const auto& server : reserved_) {
     drains.reserved.erase(server);
   }
@@ -66,6 +68,12 @@ void DrainRun::show(std::string message) {
   progress_->steps.push_back({.step = recovery::Step::apply, .message = std::move(message)});
 }
 
+Result<void> DrainRun::check_not_aborted() const {
+  const auto found = drains.abort_reasons.find(options.id);
+  return found == drains.abort_reasons.end() ? Result<void>()
+                                             : make_error(Errc::canceled, found->second + "; the earlier steps remain");
+}
+
 bool DrainRun::begin(std::string step) {
   show(report.steps.emplace_back(std::move(step)));
   return !options.dry_run;
@@ -86,8 +94,8 @@ asio::awaitable<operations::Report> DrainRun::rehearse(operations::Request opera
 }
 
 DrainRun::Done DrainRun::operate(std::string step, operations::Request operation) {
-  if (!begin(step)) {
-    co_return Result<void>();
+  if (const auto wanted = check_not_aborted(); !wanted || !begin(step)) {
+    co_return wanted;
   }
   operation = with_overrides(std::move(operation));
   const auto result = co_await drains.operations->run(std::move(operation));
@@ -130,6 +138,9 @@ asio::awaitable<Result<std::string>> DrainRun::await(Obstacle obstacle, operatio
     if (drains.context.is_stopped || (request.is_wanted && !request.is_wanted())) {
       co_return make_error(Errc::canceled, drains.context.is_stopped ? "this node no longer leads; repeat the command"
                                                                      : "the client has disconnected");
+    }
+    if (const auto wanted = check_not_aborted(); !wanted) {
+      co_return wanted.error();
     }
     if (Clock::now() >= next_note) {
       show("waiting: " + *reason);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <list>
+#include <map>
 #include <memory>
 #include <set>
 
@@ -17,6 +18,7 @@ struct Drains {
   Context& context;
   std::list<RunningOperation> running{};
   std::set<InstanceKey> reserved{};  // the members of the clusters in which a drain is running
+  std::map<std::string, std::string, std::less<>> abort_reasons{};  // by the ids of running drains
 };
 
 // The steps of one request. In a dry run they are only reported.
@@ -59,6 +61,7 @@ class DrainRun {
 
  private:
   void show(std::string message);
+  [[nodiscard]] Result<void> check_not_aborted() const;
   [[nodiscard]] operations::Request with_overrides(operations::Request operation) const;
 
   std::list<RunningOperation>::iterator progress_;

@@ -97,6 +97,9 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
                       .context = context_.is_stopped ? "this node no longer leads" : "the state cannot be read",
                       .refusal = info(Refusal::precondition).name};
     }
+    if (!job->handle->abort_reason.empty()) {
+      co_return refusal(Refusal::busy, "{}", job->handle->abort_reason);
+    }
     if (has_waited && request.is_wanted && !request.is_wanted()) {
       const auto error = refusal(Refusal::busy, "{} of {} is not started: its client has disconnected while waiting",
                                  request.operation, request.instance);
@@ -135,7 +138,29 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
   job->stage = Job::Stage::running;
   job->supersedes = true;
   job->stored = {{job->locks.clusters.begin(), job->locks.clusters.end()}, stored_now(), {}, request.requested_by};
+  job->stored.id = request.id;
   co_return Result<void>();
+}
+
+Result<void> PlannedOperations::abort(std::string_view id, const std::string& reason) {
+  const auto found = std::ranges::find_if(jobs_, [id](const JobPtr& each) { return each->request.id == id; });
+  if (id.empty() || found == jobs_.end()) {
+    return make_error(Errc::invalid_argument, "it is not running");
+  }
+  auto& job = **found;
+  const bool replaces_data = job.is_rebuild() && job.stage == Job::Stage::running && !job.supersedes;
+  const auto* const obstacle = job.stage == Job::Stage::interrupted || job.is_resumed
+                                   ? "it was interrupted, and is being finished or undone"
+                               : job.has_returned         ? "it has made all its changes"
+                               : job.handle->is_committed ? "it has passed its point of no return"
+                               : replaces_data            ? "it has begun to replace the server's data"
+                                                          : nullptr;
+  if (obstacle != nullptr) {
+    return make_error(Errc::unsafe, obstacle);
+  }
+  job.handle->is_canceled = true;
+  job.handle->abort_reason = reason;
+  return {};
 }
 
 // Runs the hooks, and admits their operations meanwhile. Afterward the job has its servers to itself again.

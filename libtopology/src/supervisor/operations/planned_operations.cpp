@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 using operations::refusal;
 using std::chrono::steady_clock;
 
-BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal, requested_by, last_recovery))
+BOOST_DESCRIBE_STRUCT(StoredOperation, (), (clusters, begun_at, journal, requested_by, last_recovery, id))
 
 namespace {
 
@@ -325,7 +325,7 @@ PlannedOperations::Task PlannedOperations::execute(Job& job, operations::Options
     co_await takeover->close_window(report, is_resumed);
     job.hook.reset();
   }
-  if (!job.handle->is_canceled || !job.cancel_reason.empty()) {
+  if (!job.handle->is_canceled || !job.cancel_reason.empty() || !job.handle->abort_reason.empty()) {
     auto probes = refresh(job);
     co_await unlock_after(std::move(probes), job);
   } else {
@@ -406,6 +406,9 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
   if (job->stage != Job::Stage::interrupted || is_handed_on) {
     self->jobs_.remove(job);
     self->is_loaded_ = self->is_loaded_ && !is_handed_on;
+    if (job->is_resumed) {
+      self->context_.events.on_interruption_ended(job->request, job->result.report);
+    }
   }
   job->retry_at = steady_clock::now() + 3s;
   job->has_returned = job->has_ended = true;
@@ -416,6 +419,9 @@ PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reaso
   jobs_.remove(job);
   context_.log.warning({.instance = job->request.instance.to_string()}, "the interrupted {} of {} is left as it is: {}",
                        job->request.operation, job->request.instance, reason);
+  context_.events.on_interruption_ended(
+      job->request,
+      {.end = operations::End::unfinished, .message = "it was interrupted, and is left as it is: " + reason});
   auto commands = co_await commands_to_end_journal(context_.store, job->uid);
   if (!commands) {
     is_loaded_ = false;
@@ -443,6 +449,7 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
         auto& job = *jobs_.emplace_back(std::make_shared<Job>(context_.executor, store, std::move(summary->request)));
         job.uid = uid;
         job.request.requested_by = stored->requested_by;
+        job.request.id = stored->id;
         job.stage = Job::Stage::interrupted;
         job.locks = {
             {summary->servers.begin(), summary->servers.end()}, {}, {stored->clusters.begin(), stored->clusters.end()}};
@@ -496,6 +503,7 @@ asio::awaitable<void> PlannedOperations::resume_interrupted() {
       const auto again = std::make_shared<Job>(context_.executor, store, job->request);
       again->uid = job->uid;
       again->stage = Job::Stage::running;
+      again->is_resumed = true;
       again->locks = job->locks;
       again->automatic = job->automatic;
       again->stored = job->stored;
@@ -513,6 +521,20 @@ std::vector<RunningOperation> PlannedOperations::running() const {
     }
   }
   return all;
+}
+
+asio::awaitable<Result<std::set<std::string>>> PlannedOperations::journaled_ids() {
+  const auto journals = co_await context_.store.ask(std::mem_fn(&StoreView::journals));
+  if (!journals) {
+    co_return journals.error();
+  }
+  std::set<std::string> ids;
+  for (const auto& [uid, text] : *journals) {
+    if (const auto stored = stored::from_text<StoredOperation>(text)) {
+      ids.insert(stored->id);
+    }
+  }
+  co_return ids;
 }
 
 }  // namespace topology::supervisor

@@ -28,6 +28,8 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   // A dry run that may be repeated unattended: it tries no replication account, and of a takeover only runs the checks.
   [[nodiscard]] boost::asio::awaitable<operations::Report> predict(operations::Request request);
   [[nodiscard]] std::vector<RunningOperation> running() const;
+  [[nodiscard]] Result<void> abort(std::string_view id, const std::string& reason);
+  [[nodiscard]] boost::asio::awaitable<Result<std::set<std::string>>> journaled_ids();
 
   // Starts, in the background, what the store has as interrupted. Call it regularly: a server may have been away.
   [[nodiscard]] boost::asio::awaitable<void> resume_interrupted();

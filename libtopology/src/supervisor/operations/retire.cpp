@@ -13,7 +13,7 @@
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
 #include "supervisor/state/restart_guard.hpp"
-#include "topology/replication_links.hpp"
+#include "topology/detail/replication_links.hpp"
 
 namespace topology::supervisor {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/format.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 
 namespace topology::supervisor {
 

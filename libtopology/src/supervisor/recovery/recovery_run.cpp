@@ -17,7 +17,7 @@
 #include "supervisor/recovery/resumption.hpp"
 #include "supervisor/recovery/stored_journal.hpp"
 #include "supervisor/state/probe_group.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/recovery/journal.hpp"
 #include "topology/supervisor/policy.hpp"
 #include "topology/supervisor/ports.hpp"

@@ -11,7 +11,7 @@
 
 #include "policy/deposed_master.hpp"
 #include "policy/step_remarks.hpp"
-#include "topology/recovery/certificate_json.hpp"
+#include "topology/detail/certificate_json.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {

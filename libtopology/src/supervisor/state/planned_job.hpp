@@ -15,6 +15,7 @@ struct StoredOperation {
   std::string journal;
   std::string requested_by;
   std::optional<std::uint64_t> last_recovery = std::nullopt;  // its id; unlike times, ids are ordered across nodes
+  std::string id{};                                           // Request::id
 
   [[nodiscard]] bool precedes(const Recovery& recovery) const {
     return recovery.is_running() || (last_recovery ? recovery.id > *last_recovery : recovery.ended_at >= begun_at);
@@ -63,6 +64,7 @@ struct PlannedJob {
   bool awaits_servers = false;  // it is interrupted, and all that is left to do is on servers that do not answer
   bool supersedes = false;      // interrupted operations on its servers, from its first change on
   bool has_returned = false;    // it changes no server any more
+  bool is_resumed = false;
   bool has_ended = false;
   boost::asio::steady_timer ended;
 };

@@ -127,7 +127,7 @@ function OperationDialog({ request: initial }: { request: OperationRequest }) {
         {stage.name === 'checking' && <p class="quiet">Checking …</p>}
         {(stage.name === 'refused' || stage.name === 'failed') && <Message level="critical">{stage.error}</Message>}
         {stage.name === 'planned' && <DryRun request={request} answer={stage.answer} />}
-        {isRunning && <><p class="now">Running … It continues if you close this dialog, and the audit records its result.</p><Steps steps={stage.steps} isRunning /></>}
+        {isRunning && <><p class="now">Running … It continues if you close this dialog, and can be aborted on the cluster's page.</p><Steps steps={stage.steps} isRunning /></>}
         {stage.name === 'done' && <Result request={request} answer={stage.answer} />}
       </section>
       <form

@@ -28,10 +28,9 @@ export const isSwitchover = ({ operation }: OperationRequest): boolean => operat
 
 const pollMilliseconds = 250;
 
-// A drain checks each of its steps when it takes it, so it has no expected topology.
 async function sendDrain(path: '/drain' | '/undrain', instance: Key, body: object): Promise<OperationAnswer> {
-  const { message, report } = (await post(path, {}, { ...body, instances: nameOf(instance) })) as DrainAnswer;
-  return { message, report: { End: 'done', SuccessorKey: null, Lines: report.Steps, Warnings: report.Warnings, Errors: [], Steps: [], Statements: [], Tree: '' } };
+  const { report, ...rest } = (await post(path, {}, { ...body, instances: nameOf(instance) })) as DrainAnswer;
+  return { ...rest, report: { End: 'done', SuccessorKey: null, Lines: report.Steps, Warnings: report.Warnings, Errors: [], Steps: [], Statements: [], Tree: '' } };
 }
 
 export async function send({ operation, instance, destination, options }: OperationRequest, body: object): Promise<OperationAnswer> {
@@ -54,9 +53,7 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
     return () => void (isWanted = false);
   }, [request, overrides]);
 
-  const confirm = async ({ topology: expectedTopology, report }: OperationAnswer) => {
-    // The operator has confirmed this successor, even if another replica is the best one by now.
-    const confirmed = isSwitchover(request) && report.SuccessorKey ? { ...request, destination: report.SuccessorKey } : request;
+  const confirm = async ({ topology: expectedTopology }: OperationAnswer) => {
     const tag = `web-${Math.random().toString(36).slice(2)}`;
     setStage({ name: 'running', steps: [] });
     const poll = async () => {
@@ -65,7 +62,7 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
     };
     const timer = setInterval(() => void poll(), pollMilliseconds);
     try {
-      setStage({ name: 'done', answer: await send(confirmed, { ...overrides, tag, expectedTopology }) });
+      setStage({ name: 'done', answer: await send(request, { ...overrides, tag, expectedTopology }) });
     } catch (error) {
       setStage({ name: 'failed', error: messageOf(error) });
     }

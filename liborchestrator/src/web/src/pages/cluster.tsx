@@ -3,7 +3,7 @@ import { useContext, useMemo, useState } from 'preact/hooks';
 import type { Page } from '../address.ts';
 import type { Instance, MemberStatus } from '../api_types.ts';
 import { shortName } from '../display.ts';
-import { RunningOperations } from '../operations/running_operations.tsx';
+import { RecentOperations, RunningOperations } from '../operations/running_operations.tsx';
 import { useMove } from '../operations/use_move.ts';
 import { useMayChange } from '../parts/action_form.tsx';
 import { ClusterActions } from '../parts/cluster_actions.tsx';
@@ -137,6 +137,7 @@ export function ClusterPage({ at }: { at: Address }) {
       {cluster && <OpenRecoveries clusterName={cluster.ClusterName} />}
       {health && <Findings findings={health.findings} />}
       {cluster && <ExplanationDetails cluster={cluster.ClusterName} title="What a recovery would do" />}
+      {cluster && !isAnonymous && <RecentOperations cluster={cluster.ClusterName} />}
       {health && <Weaknesses health={health} />}
     </>
   );

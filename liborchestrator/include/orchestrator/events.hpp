@@ -1,0 +1,59 @@
+// What has happened in the clusters, as Control::events() reports it.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "orchestrator/operation_types.hpp"
+#include "topology/instance_key.hpp"
+
+namespace orchestrator {
+
+// Another server takes the writes: after a failover or a switchover, or after a change by hand.
+struct MasterChanged {
+  topology::InstanceKey master{};
+  std::optional<topology::InstanceKey> previous{};  // nothing for the first master of a cluster
+};
+
+// One of these members differs from the server's previous event. A state that lasts less than a probe is not seen.
+struct MemberChanged {
+  topology::InstanceKey server{};
+  bool is_member = false;  // false if it has left the cluster, as an old master does, or has been forgotten
+  std::optional<topology::InstanceKey> source{};
+  bool is_reachable = false;
+  bool is_read_only = false;
+  bool is_replicating = false;
+};
+
+// Also of a switchover, which has a record among the recoveries. Control::recovery() has the verdict.
+struct RecoveryEnded {
+  std::string uid{};
+  topology::InstanceKey failed{};
+  std::optional<topology::InstanceKey> successor{};
+  bool is_successful = false;
+};
+
+// Control::operation() has the report. An operation that has ended as unknown may end once more, with its real state.
+struct OperationEnded {
+  std::string id{};
+  topology::InstanceKey instance{};
+  OperationState state = OperationState::unknown;
+};
+
+struct Event {
+  std::string revision{};  // to resume after this event
+  std::chrono::sys_time<std::chrono::microseconds> at{};
+  std::string cluster_alias{};  // as it is now; "" if the cluster is no longer known
+  // A later release may add alternatives.
+  std::variant<MasterChanged, MemberChanged, RecoveryEnded, OperationEnded> what{};
+};
+
+struct Events {
+  std::vector<Event> events{};  // the oldest first
+  std::string revision{};       // for the next call
+};
+
+}  // namespace orchestrator
