@@ -35,6 +35,7 @@ struct Options {
   std::size_t servers = 4;
   std::size_t probers_per_server = 10;  // so that a few servers load the prober like a fleet
   std::chrono::seconds time{10};
+  topology::mysql::TlsMode tls = topology::mysql::TlsMode::preferred;  // only MySQL offers it by default
 };
 
 struct Totals {
@@ -104,6 +105,8 @@ Options parse(int argc, char* argv[]) {
     const std::string_view argument = argv[i];
     if (argument == "--mysql") {
       options.flavour = sandbox::Flavour::mysql;
+    } else if (argument == "--without-tls") {
+      options.tls = topology::mysql::TlsMode::off;
     } else if (i + 1 < argc && argument == "--servers") {
       options.servers = std::strtoul(argv[++i], nullptr, 10);
     } else if (i + 1 < argc && argument == "--probers-per-server") {
@@ -111,7 +114,9 @@ Options parse(int argc, char* argv[]) {
     } else if (i + 1 < argc && argument == "--seconds") {
       options.time = std::chrono::seconds(std::strtoul(argv[++i], nullptr, 10));
     } else {
-      std::fprintf(stderr, "usage: probe_bench [--mysql] [--servers N] [--probers-per-server N] [--seconds N]\n");
+      std::fprintf(stderr,
+                   "usage: probe_bench [--mysql] [--without-tls] [--servers N]"
+                   " [--probers-per-server N] [--seconds N]\n");
       std::exit(2);
     }
   }
@@ -129,6 +134,7 @@ int main(int argc, char* argv[]) {
 
   auto settings = std::make_shared<ProbeSettings>();
   settings->credentials = {sandbox::topology_account().name, sandbox::topology_account().password};
+  settings->tls.mode = options.tls;
   malloc_trim(0);
   const auto resident_before = resident_mb();
   asio::io_context context(1);

@@ -6,6 +6,7 @@
 
 #include "client/calls.hpp"
 #include "client/fields.hpp"
+#include "client/step_callback.hpp"
 
 namespace orchestrator {
 
@@ -34,12 +35,11 @@ using client::calls::perform;
 Control::Pending<OperationSummary> follow_operation(Control& control, std::string id, Control::OnStep on_step) {
   using namespace std::chrono_literals;
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  std::size_t shown = 0;
+  client::StepFilter filter(std::move(on_step));
   for (auto pause = 10ms;; pause = std::min(2 * pause, 250ms)) {
     auto found = co_await control.operation(id);
     if (!found) co_return found;
-    const auto& steps = found->report ? found->report->steps : found->steps;
-    while (on_step && shown < steps.size()) on_step(steps[shown++]);
+    filter.show(found->report ? found->report->steps : found->steps);
     if (found->state != OperationState::running) co_return found;
     timer.expires_after(pause);
     if (const auto [canceled] = co_await timer.async_wait(boost::asio::as_tuple(boost::asio::use_awaitable));

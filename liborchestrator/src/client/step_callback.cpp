@@ -16,7 +16,7 @@ using topology::operations::Report;
 class FollowedOperation {
  public:
   FollowedOperation(Control& control, std::string tag, Control::OnStep on_step)
-      : control_(control), tag_(std::move(tag)), on_step_(std::move(on_step)) {}
+      : control_(control), tag_(std::move(tag)), filter_(std::move(on_step)) {}
 
   // Needs a strand, because its two halves share this object.
   template <class T>
@@ -24,9 +24,11 @@ class FollowedOperation {
     using boost::asio::experimental::awaitable_operators::operator||;
     auto result = std::get<0>(co_await (std::move(call) || poll()));
     if constexpr (std::is_same_v<T, Report>) {
-      if (const auto* const report = result ? &*result : result.error().report.get()) show(report->steps);
+      if (const auto* const report = result ? &*result : result.error().report.get()) filter_.show(report->steps);
     } else {
-      for (const auto& step : result ? result->steps : result.error().steps) show_once(step);
+      for (const auto& step : result ? result->steps : result.error().steps) {
+        filter_.show({{.step = topology::recovery::Step::apply, .message = step}});
+      }
     }
     co_return result;
   }
@@ -40,28 +42,14 @@ class FollowedOperation {
       const auto running = co_await control_.running();
       if (!running) continue;
       for (const auto& [other, steps] : *running) {
-        if (other.tag == tag_) show(steps);
+        if (other.tag == tag_) filter_.show(steps);
       }
     }
   }
 
-  void show(const std::vector<topology::recovery::StepReport>& steps) {
-    for (std::size_t at = shown_.size(); at < steps.size(); ++at) {
-      shown_.push_back(steps[at].message);
-      on_step_(steps[at]);
-    }
-  }
-
-  // The report of a drain lacks the steps that only say what it is waiting for.
-  void show_once(const std::string& message) {
-    if (!std::ranges::contains(shown_, message))
-      on_step_({.step = topology::recovery::Step::apply, .message = message});
-  }
-
   Control& control_;
   std::string tag_;
-  Control::OnStep on_step_;
-  std::vector<std::string> shown_;
+  StepFilter filter_;
 };
 
 template <class T>

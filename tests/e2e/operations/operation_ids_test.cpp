@@ -61,10 +61,13 @@ TEST_CASE("a switchover that has promoted its successor cannot be aborted") {
   REQUIRE(gate.is_reached());
   CHECK(blocking(control->abort("patch")).error().code == ControlErrc::refused);
   gate.open();
-  std::size_t steps = 0;
-  const auto followed = blocking(control->follow("patch", [&](const auto&) { ++steps; })).value();
+  std::vector<std::string> steps;
+  const auto followed =
+      blocking(control->follow("patch", [&](const auto& step) { steps.push_back(step.message); })).value();
   CHECK(followed.state == OperationState::done);
-  CHECK(steps == first.get().value().steps.size());
+  const auto report = first.get().value();
+  REQUIRE_FALSE(report.steps.empty());
+  for (const auto& step : report.steps) CHECK_THAT(steps, Catch::VectorContains(step.message));
   CHECK(shop.server().client({"follow-operation", "patch"}).exit_status == 0);
   CHECK(writable_one(shop) != 0);
 }
