@@ -94,7 +94,9 @@ int main(int argc, char* argv[]) try {
     group[number].configure({{"HTTPAdvertise", e2e::quoted(url)}});
     nodes.emplace_back(sandbox::ProcessOptions{
         {e2e::program("orchestrator"), "-config", group[number].configuration_file().string(), "http"},
-        group[number].directory() / "log"});
+        group[number].directory() / "log",
+        {},
+        {}});
   }
   const auto client = Client::create(access).value();
   const auto is_ready = [&] {
@@ -111,7 +113,7 @@ int main(int argc, char* argv[]) try {
   print_figure("the same with a new client for each call",
                {calls_a_second([&] { blocking(Client::create(access).value()->topology()).value(); })}, "a second");
   if (argc > 1)
-    print_figure("the peer", {std::stod(e2e::run({{argv[1], access.urls, access.ca_file}}).output)}, "a second");
+    print_figure("the peer", {std::stod(e2e::run({{argv[1], access.urls, access.ca_file}, {}}).output)}, "a second");
   measure_promotions(*client, servers);
 } catch (const std::exception& error) {
   std::fprintf(stderr, "client_bench: %s\n", error.what());
