@@ -15,8 +15,9 @@ target_link_libraries(orchestrator_simulated_sessions PUBLIC orchestrator_simula
 add_library(orchestrator_testing STATIC cluster.cpp virtual_time.cpp)
 orchestrator_configure_public(orchestrator_testing testing testing/cluster.hpp)
 target_link_libraries(orchestrator_testing PUBLIC orchestrator::node PRIVATE orchestrator_simulated_sessions)
-# The last two are steady_clock::now() and system_clock::now() of libstdc++.
+# The last two are steady_clock::now() and system_clock::now() of libstdc++. The options also go into the
+# pkg-config file, where LINKER: means nothing.
 foreach(function IN ITEMS connect epoll_wait timerfd_settime
     _ZNSt6chrono3_V212steady_clock3nowEv _ZNSt6chrono3_V212system_clock3nowEv)
-  target_link_options(orchestrator_testing INTERFACE "LINKER:--wrap=${function}")
+  target_link_options(orchestrator_testing INTERFACE "-Wl,--wrap=${function}")
 endforeach()

@@ -60,7 +60,7 @@ TEST_CASE("A saved topology gives the same prediction without its servers") {
   const auto key = [&](std::size_t index) { return test::key_of(servers[index]); };
   auto settings = std::make_shared<mysql::ProbeSettings>();
   settings->credentials = test::credentials_of(sandbox::recovery_account());
-  const SupervisorPolicy policy(settings);
+  const supervisor::SupervisorPolicy policy(settings);
   const auto live = Inspector::scan(key(0), policy).value();
   const auto successor = live.what_if({key(0)}).value().at(0).successor.value();
   const auto saved = memory_to_stored(live.memory());

@@ -99,8 +99,30 @@ test('the keyboard picks a replica up, and an invalid target says why', async ()
   await page.setViewportSize({ width: 1440, height: 1000 });
 }, 120_000);
 
-test('a replica that is dropped on its master takes over, and the steps show while it waits', async () => {
+test('a switchover that waits is aborted from another tab, and is listed as aborted', async () => {
   await page.locator('[aria-level="3"]').waitFor({ state: 'detached' });
+  await isHealthy();
+  const other = await browser.newPage();
+  await other.goto(orchestrator.url('/web/cluster/alias/shop'));
+  await card(second).dragTo(card(first));
+  await dialog().getByRole('heading', { name: `${nameOf(second)} becomes the master` }).waitFor();
+  const unlock = await holdLocks(sandbox, 'LOCK TABLES app.t READ', second);
+  try {
+    execute(sandbox, 'INSERT INTO app.t VALUES (9); DELETE FROM app.t');
+    await press('Switch over');
+    await other.getByRole('button', { name: 'Abort' }).click();
+    await other.getByText('Recent operations').click();
+    await other.getByRole('cell', { name: 'aborted', exact: true }).waitFor();
+  } finally {
+    unlock();
+  }
+  expect(execute(sandbox, 'SELECT @@read_only', first)).toBe('0');
+  expect(sourcePortOf(second)).toBe(first.port);
+  await press('Close');
+  await other.close();
+}, 120_000);
+
+test('a replica that is dropped on its master takes over, and the steps show while it waits', async () => {
   await isHealthy();
   await card(second).dragTo(card(first));
   await dialog().getByRole('heading', { name: `${nameOf(second)} becomes the master` }).waitFor();

@@ -223,9 +223,10 @@ test('every answer is what openapi.json says', async () => {
   const document = await orchestrator.ask<{ paths: Record<string, { get?: object }> }>('v3/openapi.json');
   const ajv = new Ajv2020({ strict: false }).addSchema(document, 'api');
   const [recovery] = await orchestrator.ask<Recovery[]>('audit-recovery');
+  const [operation] = await orchestrator.ask<{ id: string }[]>('v3/operation-history');
   for (const [path, { get }] of Object.entries(document.paths)) {
     if (!get || path === '/events') continue;
-    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '').replace('{host}/{port}/copy-check', `${replica.host}/${replica.port}/copy-check?server=${master.host}:${master.port}`).replace('/what-if', '/what-if?kill-dc=east')}`);
+    const answer = await orchestrator.ask(`v3${path.replace('{clusterHint}', encodeURIComponent(alias)).replace('{uid}', recovery?.UID ?? '').replace('{operationId}', operation?.id ?? '').replace('{host}/{port}/copy-check', `${replica.host}/${replica.port}/copy-check?server=${master.host}:${master.port}`).replace('/what-if', '/what-if?kill-dc=east')}`);
     const schema = `api#/paths/${encodeURIComponent(path.replaceAll('/', '~1'))}/get/responses/200/content/application~1json/schema`;
     expect.soft(ajv.validate({ $ref: schema }, answer) || ajv.errorsText(), path).toBe(true);
   }
