@@ -36,9 +36,12 @@ sandbox::Topology one_server() {
 }
 
 // What nobody changes while servers are replaced: all but what the operator, the leader and the nodes write.
+// The group is founded in version 2, which has no operations.
 KeptState untouched(KeptState state) {
-  for (const char* table : {"instance", "cluster", "audit", "number", "group_node", "topology_event"})
+  for (const char* table : {"instance", "cluster", "cluster_master", "audit", "number", "group_node", "topology_event",
+                            "event", "operation"}) {
     state.erase(table);
+  }
   auto& tags = state["tag"];
   std::erase_if(tags, [](const std::string& row) { return !contains(row, "name=seeded"); });
   return state;
