@@ -65,7 +65,10 @@ std::vector<std::string> differences(const KeptState& expected, const KeptState&
     }
   };
   add_missing(expected, found, " has not: ");
-  add_missing(found, expected, " has beside: ");
+  // The leader adds events whenever it notices a change, so later ones are allowed.
+  auto without_events = found;
+  without_events.erase("event");
+  add_missing(without_events, expected, " has beside: ");
   return lines;
 }
 
@@ -97,6 +100,9 @@ class World {
     // The test makes each node lead in order to ask it, and that is audited.
     std::erase_if(state["audit"], [](const std::string& row) { return contains(row, "type=raft-yield,"); });
     std::erase_if(state["number"], [](const std::string& row) { return contains(row, "name=latest_id.audit,"); });
+    // These change with each event.
+    std::erase_if(state["number"], [](const std::string& row) { return contains(row, "name=latest_id.event,"); });
+    state.erase("cluster_master");
     return state;
   }
   // Comes back when everything is recorded, not only seen.

@@ -44,8 +44,11 @@ class AuditSubject final : public consensus::simulator::Subject {
     std::mt19937_64 other(number);
     std::vector<Command> commands;
     commands.emplace_back(RecordAudit{{.at = at(1), .type = "request", .message = std::to_string(number)}});
-    auto extra = random_command(other);
-    if (!std::holds_alternative<RaiseVersion>(extra)) commands.push_back(std::move(extra));
+    // The group stays at its first version.
+    const std::vector<Command> extra{random_command(other)};
+    if (!std::holds_alternative<RaiseVersion>(extra[0]) && encode_commands(extra, first_group_version)) {
+      commands.push_back(extra[0]);
+    }
     return {RequestKind::command, bytes_of(commands)};
   }
 
