@@ -21,3 +21,7 @@ foreach(function IN ITEMS connect epoll_wait timerfd_settime
     _ZNSt6chrono3_V212steady_clock3nowEv _ZNSt6chrono3_V212system_clock3nowEv)
   target_link_options(orchestrator_testing INTERFACE "-Wl,--wrap=${function}")
 endforeach()
+
+# Apart from the other archives, so that a program that links all of those gets the real sessions and clocks.
+set_target_properties(orchestrator_simulated_servers orchestrator_simulated_sessions orchestrator_testing
+  PROPERTIES ARCHIVE_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/testing")
