@@ -120,11 +120,9 @@ TEST_CASE("the leader finishes what it carries out before it hands leadership ov
   CHECK(leader.get("leader-check").status == 200);
   CHECK(answer.get().status == 500);
   REQUIRE(support::wait_until([&] { return !leader.running(); }, 10s));
-  CHECK(group.leads_among([&] {
-    std::vector<std::size_t> others;
-    for (std::size_t number = 0; number < group.size(); ++number) {
-      if (&group[number] != &leader) others.push_back(number);
-    }
-    return others;
-  }()));
+  std::vector<std::size_t> others;
+  for (std::size_t number = 0; number < group.size(); ++number) {
+    if (&group[number] != &leader) others.push_back(number);
+  }
+  CHECK(group.leads_among(others));
 }
