@@ -264,7 +264,7 @@ void expect_watches(Trial& store, const std::string& root) {
     require(now);
     return std::exchange(seen, *now) != *now;
   };
-  // What a store takes for a change of its own, such as the making of a folder, ends once nobody writes.
+  // A store may report its own changes, such as a new folder. Those reports end when the writes have ended.
   const auto becomes_quiet = [&] {
     for (int i = 0; i < 10; ++i) {
       if (!changed(400ms)) return true;

@@ -106,7 +106,7 @@ boost::asio::awaitable<state::Result<void>> GroupOperatorStore::refresh() {
     co_return found.error();
   }
   if (!found->steps.empty()) {
-    // Readers notice a change by the new object. The old one is copied only if somebody still has it.
+    // Readers notice a change by the new object. The old one is copied only if a reader still holds it.
     annotations_ = annotations_.use_count() == 1 ? std::make_shared<state::Annotations>(std::move(*annotations_))
                                                  : std::make_shared<state::Annotations>(*annotations_);
     found->apply_to(*annotations_);

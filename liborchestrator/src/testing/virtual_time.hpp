@@ -15,7 +15,7 @@ namespace orchestrator::simulation {
 // The linker sends the program's calls of the clocks, epoll_wait(), timerfd_settime() and connect() here (--wrap).
 // Other threads, and so the user's code, keep the real ones.
 //
-// Time passes only when the loop is idle and somebody waits: for a call of Control, or for advance().
+// Time passes only when the loop is idle and the test waits for a call of Control or for advance().
 class VirtualTime {
  public:
   explicit VirtualTime(ClientHost& host) : host_(host) {}

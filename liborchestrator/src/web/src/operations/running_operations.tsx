@@ -1,4 +1,4 @@
-// The operations on a cluster, whoever started them.
+// The running and recent operations of all users on a cluster.
 import { ActionForm, useMayChange } from '../parts/action_form.tsx';
 import { Host, Time } from '../parts/page_parts.tsx';
 import { Table } from '../parts/table.tsx';
