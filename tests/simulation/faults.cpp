@@ -176,7 +176,6 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
   } else if (verb == "relax-flush") {
     if (!is_running) return true;
-    judge_.note_relaxed_flush(server);
     execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
   } else if (verb == "write-on-replica") {
     if (!is_running || !own.channel || server == judge_.writer() || judge_.is_changing()) return true;

@@ -106,8 +106,7 @@ void Judge::advance() {
     committing_time_ += World::step;
   // One whose rows are lost already still explains the verdict, also if its writer is the master again.
   std::erase_if(exceptions_, [&](const Exception& each) {
-    const bool is_read = each.is_only_for_writer && !lacks_unflushed_rows(each.writer);
-    return (each.writer == writer_ || is_read) && each.noticed_at < watched_time_ && (each.rows & ~master.rows).none();
+    return each.writer == writer_ && each.noticed_at < watched_time_ && (each.rows & ~master.rows).none();
   });
 }
 

@@ -31,7 +31,6 @@ class Judge {
   // Call each before the operator's action.
   void note_bypass(Host server);
   void note_shutdown(Host server);
-  void note_relaxed_flush(Host server);
   void note_write_on_replica(const Transaction& transaction) { written_on_replicas_.set(transaction.row); }
   void note_relay_log_deletion();
   void note_opening_by_sql(Host server);
@@ -91,9 +90,8 @@ class Judge {
     std::string name;
     Rows rows{};
     Host writer = 0;
-    Time noticed_at{};                // on watched_time_
-    std::optional<Time> process{};    // the start of the writer's process whose commits join `rows`
-    bool is_only_for_writer = false;  // the replicas have the rows
+    Time noticed_at{};              // on watched_time_
+    std::optional<Time> process{};  // the start of the writer's process whose commits join `rows`
     bool excuses_verdict = true;
   };
   struct RunningRecovery {
@@ -116,7 +114,6 @@ class Judge {
   void give_up_unreachable_commits(Host successor);
   // Null unless a successor may lack the row.
   // A server has lost rows in a crash, because of a setting that no leader had time to see.
-  [[nodiscard]] bool lacks_unflushed_rows(Host server) const;
   [[nodiscard]] const Exception* exception_for(std::size_t row) const;
   void note_recovery(const topology::supervisor::Command& command);
   void check_reason_for_failover();

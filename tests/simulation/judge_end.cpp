@@ -49,11 +49,6 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const auto& server = world_.servers[host];
     if (host == writer_) continue;
     if (server.is_writable()) report_("extra-writer", name_of(host) + " is writable beside the master");
-    if ((lacks_unflushed_rows(host) || lacks_unflushed_rows(writer_)) && follows_writer(host) &&
-        has_other_rows(server, world_.servers[writer_])) {
-      report_("exception:unseen-relaxed-flush", name_of(host) + " and its master have different rows");
-      continue;
-    }
     const auto& channel = server.channel;
     const bool is_attached = channel && !channel->source_name.starts_with("//") && follows_writer(channel->source);
     // No GTID shows a row that a rewind has undone elsewhere, once its GTID has been issued again.
@@ -63,11 +58,10 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const auto member = std::ranges::find(status->members, key_of(host), &MemberStatus::key);
     const bool is_ok = member != status->members.end() && member->state == MemberStatus::State::ok;
     const bool is_sound = follows_writer(host) && !has_other_rows(server, world_.servers[writer_]);
-    if (is_sound && member != status->members.end() && has(member->problem, "GTIDs that the rebuild of")) {
-      report_("exception:unexamined-member", name_of(host) + " has the master's rows, which nothing proves");
-    } else if (is_sound && server.has_crashed_unflushed && !is_ok) {
-      report_("exception:unexamined-member", name_of(host) + " has lost no row in its crash, which nothing proves");
-    } else if (is_ok != is_sound && !is_held(host)) {
+    // Such a member may happen to have the right rows, but no node can know that.
+    const bool may_be_in_doubt = server.has_crashed_unflushed ||
+                                 (member != status->members.end() && has(member->problem, "GTIDs that the rebuild of"));
+    if ((is_ok ? !is_sound : is_sound && !may_be_in_doubt) && !is_held(host)) {
       report_("false-status", fmt::format("{} is {}shown as ok{}", name_of(host), is_ok ? "" : "not ",
                                           member == status->members.end() ? "" : ": " + member->problem));
     }

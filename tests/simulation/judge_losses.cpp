@@ -44,14 +44,6 @@ void Judge::note_end_of_nodes() {
     exceptions_.push_back(last_release_->second);
 }
 
-void Judge::note_relaxed_flush(Host server) {
-  exceptions_.push_back({.name = "unseen-relaxed-flush",
-                         .writer = server,
-                         .noticed_at = watched_time_ + 3s,
-                         .process = world_.servers[server].process->started,
-                         .is_only_for_writer = true});
-}
-
 // A node that is running has an earlier ping, which may be less than an interval older than the crash.
 void Judge::note_opening_by_sql(Host server) {
   is_opened_by_sql_ = world_.servers[server].process->settings.semi_sync_source == 0;
@@ -71,14 +63,8 @@ void Judge::note_relay_log_deletion() {
 }
 
 const Judge::Exception* Judge::exception_for(std::size_t row) const {
-  const auto found = std::ranges::find_if(
-      exceptions_, [row](const Exception& each) { return !each.is_only_for_writer && each.rows.test(row); });
+  const auto found = std::ranges::find_if(exceptions_, [row](const Exception& each) { return each.rows.test(row); });
   return found == exceptions_.end() ? nullptr : &*found;
-}
-
-bool Judge::lacks_unflushed_rows(Host server) const {
-  const auto is_its_own = [server](const Exception& each) { return each.is_only_for_writer && each.writer == server; };
-  return world_.servers[server].has_crashed_unflushed && std::ranges::any_of(exceptions_, is_its_own);
 }
 
 void Judge::note_known_commits() {
@@ -111,10 +97,9 @@ void Judge::check_rows(Host server) {
   const auto missing = acknowledged_ & ~world_.servers[server].rows;
   if (missing.none()) return;
   const auto details = fmt::format("{} commits without {} acknowledged rows", name_of(server), missing.count());
-  auto unexcused = lacks_unflushed_rows(server) ? Rows() : missing;
-  if (unexcused.none()) report_("exception:unseen-relaxed-flush", details);
+  auto unexcused = missing;
   for (const auto& each : exceptions_) {
-    if ((each.is_only_for_writer && each.writer != server) || (unexcused & each.rows).none()) continue;
+    if ((unexcused & each.rows).none()) continue;
     unexcused &= ~each.rows;
     report_("exception:" + each.name, details);
   }
@@ -126,8 +111,7 @@ void Judge::check_rows(Host server) {
 void Judge::committed(Host server, const Transaction& transaction, const std::vector<Host>& replicas) {
   commits_.push_back({transaction, world_.now});
   for (auto& each : exceptions_) {
-    if (each.writer == server && each.process == world_.servers[server].process->started &&
-        (each.is_only_for_writer || replicas.empty()))
+    if (each.writer == server && each.process == world_.servers[server].process->started && replicas.empty())
       each.rows.set(transaction.row);
   }
   // An acknowledgement that was on its way may reach an old master, whose successor has that commit.
