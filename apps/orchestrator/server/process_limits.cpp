@@ -17,8 +17,8 @@ void prepare_for_many_connections() noexcept {
   }
   // Each connection has a stack of 256 KiB, most of which is never touched. In a mapping of its own, that part takes no
   // memory. Unless the threshold is set, malloc() raises it when such a block is freed; see mallopt(3). Smaller
-  // buffers, such as the read cache of each query, are allocated too often for a system call.
-  constexpr int own_mapping_bytes = 32 * 1024;
+  // blocks, such as the read cache of each query or a long GTID set, are allocated too often for a system call.
+  constexpr int own_mapping_bytes = 240 * 1024;
   ::mallopt(M_MMAP_THRESHOLD, own_mapping_bytes);  // NOLINT(concurrency-mt-unsafe): there is one thread yet
 }
 

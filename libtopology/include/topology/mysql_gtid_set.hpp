@@ -4,6 +4,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,10 +35,12 @@ struct GtidSource {
 };
 
 // A value. Intervals are kept sorted, disjoint and merged, so equal sets compare equal and print equal. Set algebra
-// is linear in the number of intervals. Source: MySQL Reference Manual, "GTID Format and Storage".
+// is linear in the number of intervals. Copies share their contents, so they are made and compared in constant time.
+// Source: MySQL Reference Manual, "GTID Format and Storage".
 class MysqlGtidSet {
  public:
   using Intervals = std::vector<GtidInterval>;
+  using Sources = std::map<GtidSource, Intervals>;
 
   MysqlGtidSet() = default;
 
@@ -51,7 +54,7 @@ class MysqlGtidSet {
   // then its tags: "uuid:1-5:7:tag:1-3,uuid:1".
   [[nodiscard]] std::string to_string() const;
 
-  [[nodiscard]] bool empty() const noexcept { return sources_.empty(); }
+  [[nodiscard]] bool empty() const noexcept { return contents_ == nullptr; }
   // Number of transactions; saturates at the largest uint64.
   [[nodiscard]] std::uint64_t count() const noexcept;
   [[nodiscard]] bool contains(const MysqlGtidSet& other) const;
@@ -67,11 +70,15 @@ class MysqlGtidSet {
   // Precondition: the source is in lower case, the interval within the bounds of GtidInterval.
   void add(const GtidSource& source, GtidInterval interval);
 
-  [[nodiscard]] const std::map<GtidSource, Intervals>& sources() const noexcept { return sources_; }
-  friend bool operator==(const MysqlGtidSet&, const MysqlGtidSet&) = default;
+  [[nodiscard]] const Sources& sources() const noexcept;
+  friend bool operator==(const MysqlGtidSet& left, const MysqlGtidSet& right);
 
  private:
-  std::map<GtidSource, Intervals> sources_;
+  struct Contents;
+
+  explicit MysqlGtidSet(Sources sources);
+
+  std::shared_ptr<Contents> contents_;  // null if the set is empty; never changed while it is shared
 };
 
 }  // namespace topology

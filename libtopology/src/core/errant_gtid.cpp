@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/outside_channels.hpp"
@@ -42,12 +44,18 @@ std::string without_plain_parts(std::string_view text, std::span<const std::stri
   }
   std::vector<std::string_view> others;
   for_each_part(other, [&](std::string_view part) { others.push_back(part); });
-  std::ranges::sort(others);
+  // Servers print the parts in the same order.
+  auto next = others.cbegin();
+  const auto is_in_other = [&](std::string_view part) {
+    const auto found = next != others.cend() && *next == part ? next : std::ranges::find(std::as_const(others), part);
+    next = found == others.cend() ? next : std::next(found);
+    return found != others.cend();
+  };
   for_each_part(text, [&](std::string_view part) {
     const auto is_of = [part](const std::string& uuid) {
       return part.size() > uuid.size() && part.starts_with(uuid) && part[uuid.size()] == ':';
     };
-    if (std::none_of(uuids.begin(), uuids.end(), is_of) && !std::ranges::binary_search(others, part)) {
+    if (std::none_of(uuids.begin(), uuids.end(), is_of) && !is_in_other(part)) {
       rest += (rest.empty() ? "" : ",") + std::string(part);
     }
   });

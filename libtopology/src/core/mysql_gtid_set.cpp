@@ -2,16 +2,54 @@
 #include "topology/mysql_gtid_set.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <utility>
 
 #include "core/gtid_intervals.hpp"
+#include "core/mysql_gtid_contents.hpp"
 
 namespace topology {
+namespace {
+
+// Looks sources up in ascending order. That takes constant time as long as both sets have the same ones.
+class SourceCursor {
+ public:
+  explicit SourceCursor(const MysqlGtidSet& set) : sources_(set.sources()), next_(sources_.begin()) {}
+
+  // Empty if the set lacks the source.
+  const MysqlGtidSet::Intervals& intervals_of(const GtidSource& source) {
+    static const MysqlGtidSet::Intervals none;
+    const auto found = next_ != sources_.end() && next_->first == source ? next_ : sources_.find(source);
+    if (found == sources_.end()) {
+      return none;
+    }
+    next_ = std::next(found);
+    return found->second;
+  }
+
+ private:
+  const MysqlGtidSet::Sources& sources_;
+  MysqlGtidSet::Sources::const_iterator next_;
+};
+
+}  // namespace
+
+MysqlGtidSet::MysqlGtidSet(Sources sources)
+    : contents_(sources.empty() ? nullptr : std::make_shared<Contents>(std::move(sources))) {}
+
+const MysqlGtidSet::Sources& MysqlGtidSet::sources() const noexcept {
+  static const Sources none;
+  return empty() ? none : contents_->sources;
+}
+
+bool operator==(const MysqlGtidSet& left, const MysqlGtidSet& right) {
+  return left.contents_ == right.contents_ || left.sources() == right.sources();
+}
 
 std::uint64_t MysqlGtidSet::count() const noexcept {
   std::uint64_t total = 0;
-  for (const auto& [source, intervals] : sources_) {
+  for (const auto& [source, intervals] : sources()) {
     const auto more = gtid_intervals::count(intervals);
     if (more > std::numeric_limits<std::uint64_t>::max() - total) {
       return std::numeric_limits<std::uint64_t>::max();
@@ -22,75 +60,86 @@ std::uint64_t MysqlGtidSet::count() const noexcept {
 }
 
 bool MysqlGtidSet::contains(const MysqlGtidSet& other) const {
-  return std::all_of(other.sources_.begin(), other.sources_.end(), [this](const auto& wanted) {
-    const auto found = sources_.find(wanted.first);
-    return found != sources_.end() && gtid_intervals::contains(found->second, wanted.second);
-  });
+  SourceCursor own(*this);
+  return contents_ == other.contents_ || std::ranges::all_of(other.sources(), [&own](const auto& wanted) {
+           const auto& intervals = own.intervals_of(wanted.first);
+           return intervals == wanted.second || gtid_intervals::contains(intervals, wanted.second);
+         });
 }
 
 bool MysqlGtidSet::contains(const GtidSource& source, std::uint64_t sequence) const {
-  const auto found = sources_.find(source);
-  return found != sources_.end() && gtid_intervals::contains(found->second, sequence);
+  const auto found = sources().find(source);
+  return found != sources().end() && gtid_intervals::contains(found->second, sequence);
 }
 
 bool MysqlGtidSet::intersects(const MysqlGtidSet& other) const {
-  return std::any_of(other.sources_.begin(), other.sources_.end(), [this](const auto& wanted) {
-    const auto found = sources_.find(wanted.first);
-    return found != sources_.end() && gtid_intervals::intersects(found->second, wanted.second);
+  return std::any_of(other.sources().begin(), other.sources().end(), [this](const auto& wanted) {
+    const auto found = sources().find(wanted.first);
+    return found != sources().end() && gtid_intervals::intersects(found->second, wanted.second);
   });
 }
 
 MysqlGtidSet MysqlGtidSet::united(const MysqlGtidSet& other) const {
-  MysqlGtidSet result = *this;
-  for (const auto& [source, intervals] : other.sources_) {
-    const auto [place, is_new] = result.sources_.try_emplace(source, intervals);
+  if (contains(other)) {
+    return *this;
+  }
+  if (other.contains(*this)) {
+    return other;
+  }
+  auto result = sources();
+  for (const auto& [source, intervals] : other.sources()) {
+    const auto [place, is_new] = result.try_emplace(source, intervals);
     if (!is_new) {
       place->second = gtid_intervals::unite(place->second, intervals);
     }
   }
-  return result;
+  return MysqlGtidSet(std::move(result));
 }
 
 MysqlGtidSet MysqlGtidSet::subtracted(const MysqlGtidSet& other) const {
-  MysqlGtidSet result;
-  for (const auto& [source, intervals] : sources_) {
-    const auto found = other.sources_.find(source);
-    auto rest = found == other.sources_.end() ? intervals : gtid_intervals::subtract(intervals, found->second);
-    if (!rest.empty()) {
-      result.sources_.emplace_hint(result.sources_.end(), source, std::move(rest));
+  if (other.empty() || contents_ == other.contents_) {
+    return other.empty() ? *this : MysqlGtidSet();
+  }
+  Sources result;
+  SourceCursor others(other);
+  for (const auto& [source, intervals] : sources()) {
+    const auto& removed = others.intervals_of(source);
+    if (auto rest = intervals == removed ? Intervals() : gtid_intervals::subtract(intervals, removed); !rest.empty()) {
+      result.emplace_hint(result.end(), source, std::move(rest));
     }
   }
-  return result;
+  return MysqlGtidSet(std::move(result));
 }
 
 MysqlGtidSet MysqlGtidSet::intersected(const MysqlGtidSet& other) const {
-  MysqlGtidSet result;
-  for (const auto& [source, intervals] : sources_) {
-    const auto found = other.sources_.find(source);
-    if (found == other.sources_.end()) {
-      continue;
-    }
-    auto common = gtid_intervals::intersect(intervals, found->second);
-    if (!common.empty()) {
-      result.sources_.emplace_hint(result.sources_.end(), source, std::move(common));
+  if (other.contains(*this)) {
+    return *this;
+  }
+  Sources result;
+  SourceCursor others(other);
+  for (const auto& [source, intervals] : sources()) {
+    if (auto common = gtid_intervals::intersect(intervals, others.intervals_of(source)); !common.empty()) {
+      result.emplace_hint(result.end(), source, std::move(common));
     }
   }
-  return result;
+  return MysqlGtidSet(std::move(result));
 }
 
 MysqlGtidSet MysqlGtidSet::without_uuids(std::span<const std::string> uuids) const {
-  MysqlGtidSet result;
-  for (const auto& entry : sources_) {
+  Sources result;
+  for (const auto& entry : sources()) {
     if (std::find(uuids.begin(), uuids.end(), entry.first.uuid) == uuids.end()) {
-      result.sources_.emplace_hint(result.sources_.end(), entry);
+      result.emplace_hint(result.end(), entry);
     }
   }
-  return result;
+  return MysqlGtidSet(std::move(result));
 }
 
 void MysqlGtidSet::add(const GtidSource& source, GtidInterval interval) {
   if (interval.first <= interval.last) {
-    gtid_intervals::add(sources_[source], interval);
+    auto changed = contents_.use_count() == 1 ? std::move(contents_->sources) : Sources(sources());
+    gtid_intervals::add(changed[source], interval);
+    *this = MysqlGtidSet(std::move(changed));
   }
 }
 

@@ -1,11 +1,13 @@
 // Reading and printing of MySQL GTID sets, as MySQL 9.7 does it.
 #include <algorithm>
 #include <array>
+#include <boost/circular_buffer.hpp>
 #include <charconv>
 #include <optional>
 #include <utility>
 
 #include "core/gtid_intervals.hpp"
+#include "core/mysql_gtid_contents.hpp"
 #include "topology/detail/ascii.hpp"
 #include "topology/mysql_gtid_set.hpp"
 
@@ -117,7 +119,7 @@ class Scanner {
   std::size_t offset_ = 0;
 };
 
-using Sources = std::map<GtidSource, MysqlGtidSet::Intervals>;
+using Sources = MysqlGtidSet::Sources;
 
 // What was expected where the text went wrong; nothing when it did not.
 using Complaint = std::optional<std::string_view>;
@@ -162,7 +164,7 @@ Complaint read_source(Scanner& scanner, Sources& sources) {
       continue;
     }
     if (intervals == nullptr) {
-      intervals = &sources[source];
+      intervals = &sources.try_emplace(sources.end(), source)->second;  // servers print them in order
     }
     if (const auto complaint = read_interval(scanner, *intervals)) {
       return complaint;
@@ -193,26 +195,10 @@ void append_number(std::string& text, std::uint64_t number) {
   text.append(digits.data(), end);
 }
 
-}  // namespace
-
-Result<MysqlGtidSet> MysqlGtidSet::parse(std::string_view text) {
-  Scanner scanner(text);
-  MysqlGtidSet set;
-  if (const auto complaint = read_sources(scanner, set.sources_)) {
-    return make_error(Errc::parse_error,
-                      "GTID set at offset " + std::to_string(scanner.offset()) + ": " + std::string(*complaint));
-  }
-  for (auto& [source, intervals] : set.sources_) {
-    gtid_intervals::normalize(intervals);
-  }
-  std::erase_if(set.sources_, [](const auto& entry) { return entry.second.empty(); });
-  return set;
-}
-
-std::string MysqlGtidSet::to_string() const {
+std::string text_of(const Sources& sources) {
   std::string text;
   std::string_view uuid;
-  for (const auto& [source, intervals] : sources_) {
+  for (const auto& [source, intervals] : sources) {
     if (source.uuid != uuid) {
       text += text.empty() ? "" : ",";
       text += source.uuid;
@@ -231,6 +217,45 @@ std::string MysqlGtidSet::to_string() const {
     }
   }
   return text;
+}
+
+}  // namespace
+
+// The servers of a cluster mostly show the same few texts. If those are long, their sets share one copy of the
+// contents.
+Result<MysqlGtidSet> MysqlGtidSet::parse(std::string_view text) {
+  constexpr std::size_t long_text = 200;
+  struct Parsed {
+    std::string text;
+    MysqlGtidSet set;
+  };
+  static thread_local boost::circular_buffer<Parsed> recent(4);
+  if (const auto known = std::ranges::find(recent, text, &Parsed::text); known != recent.end()) {
+    return known->set;
+  }
+  Scanner scanner(text);
+  Sources sources;
+  if (const auto complaint = read_sources(scanner, sources)) {
+    return make_error(Errc::parse_error,
+                      "GTID set at offset " + std::to_string(scanner.offset()) + ": " + std::string(*complaint));
+  }
+  for (auto& [source, intervals] : sources) {
+    gtid_intervals::normalize(intervals);
+  }
+  std::erase_if(sources, [](const auto& entry) { return entry.second.empty(); });
+  MysqlGtidSet set(std::move(sources));
+  if (text.size() >= long_text) {
+    recent.push_back({std::string(text), set});
+  }
+  return set;
+}
+
+std::string MysqlGtidSet::to_string() const {
+  if (empty()) {
+    return {};
+  }
+  std::call_once(contents_->is_printed, [this] { contents_->text = text_of(contents_->sources); });
+  return contents_->text;
 }
 
 }  // namespace topology

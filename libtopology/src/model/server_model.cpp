@@ -92,6 +92,7 @@ TransactionSet sent_by(const ServerModel::Server& source) {
 // Returns whether the set has grown.
 bool extend(TransactionSet& set, const TransactionSet& more) {
   if (set == more) {
+    set = more;  // copies are compared in constant time
     return false;
   }
   const auto before = std::exchange(set, set.united(more));
@@ -104,6 +105,7 @@ bool apply_received(ServerModel::Server& replica) {
   // A server may have a position in a domain that it has never logged.
   const bool has_log = replica.is_real || !state.binlog_state.empty();
   if (state.received == state.executed && (has_log || state.received.mariadb() == nullptr)) {
+    state.executed = state.received;  // as in extend()
     return false;
   }
   const auto executed = state.executed;
@@ -324,11 +326,13 @@ bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sent& se
   } else if (source != nullptr) {
     const auto& [set, text] = sent.by(*source);
     has_changed = channel.io_thread != ThreadState::running || channel.retrieved_gtid_set != text;
+    if (has_changed) {
+      channel.retrieved_gtid_set = text;
+    }
     channel.io_thread = ThreadState::running;
     channel.source_server_id = source->state.server_id;
     channel.source_uuid = source->state.server_uuid;
     channel.read_coordinates = source->log_position;
-    channel.retrieved_gtid_set = text;
     has_changed = extend(state.received, set) || has_changed;
     state.semi_sync.replica_status = state.semi_sync.replica_enabled;
     source->state.semi_sync.master_clients += state.semi_sync.replica_status ? 1 : 0;

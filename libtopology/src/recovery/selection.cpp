@@ -2,6 +2,7 @@
 #include "selection.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -117,19 +118,25 @@ Selection select_successor(Field field, const Candidates& candidates, const Lost
     return best;
   }
   const Ranking ranking(lost, policy, most.has);
-  std::optional<std::pair<std::uint64_t, Rank>> best_order;
+  std::map<Rank, const AssessedCandidate*> ranked;
   for (const auto* candidate : field) {
-    if (wanted && candidate->key() != *wanted) {
-      continue;
+    if (!wanted || candidate->key() == *wanted) {
+      ranked.emplace(ranking.rank(*candidate), candidate);
+    }
+  }
+  // What a candidate would discard outweighs its rank. That takes a pass over all replicas, and is mostly nothing.
+  std::optional<std::uint64_t> least_discarded;
+  for (const auto& [rank, candidate] : ranked) {
+    if (least_discarded == 0U) {
+      break;
     }
     Selection next{candidate, best_source(*candidate, candidates, lost, ranking), most.has, candidate->has, ""};
     if (next.source != nullptr) {
       next.result = next.result.united(next.source->serves);
     }
     auto discarded = find_discarded(next, candidates, lost);
-    std::pair order(discarded.count, ranking.rank(*candidate));
-    if (!best_order || order < *best_order) {
-      best_order = std::move(order);
+    if (!least_discarded || discarded.count < *least_discarded) {
+      least_discarded = discarded.count;
       best = std::move(next);
       best.refusal = policy.accept_any_loss ? "" : std::move(discarded.refusal);
     }

@@ -47,6 +47,9 @@ safety::Objections Failover::lasting_risks(const Contender& candidate, std::span
 
 TransactionSet ChosenReplica::lacks(const TransactionSet& set, const ReplicaSession& other,
                                     const Failover& failover) const {
+  if (transactions.contains(set)) {
+    return {};  // the history would take a pass over all replicas for each of them
+  }
   const auto all = failover.replicas.candidates();
   const auto readable = readable_among(all);
   const auto history = MasterHistory::make(failover.lost, readable);
