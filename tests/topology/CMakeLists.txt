@@ -14,6 +14,7 @@ orchestrator_add_test(topology_gtid_property_test LABELS unit DEPENDS topology::
 orchestrator_add_test(topology_picture_test LABELS unit DEPENDS topology::core SOURCES
   cluster_identity_test.cpp
   errant_gtid_test.cpp
+  topology_parts_test.cpp
   topology_property_test.cpp
   topology_test.cpp)
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -129,6 +130,9 @@ struct Finding {
 // The picture must be fresh: after a start, wait until every instance was probed once.
 [[nodiscard]] std::vector<Finding> analyze(const Topology& topology, const AnalysisEvidence& evidence,
                                            const AnalysisPolicy& policy);
+// The findings about the members of these clusters only.
+[[nodiscard]] std::vector<Finding> analyze(const Topology& topology, std::span<const Cluster* const> clusters,
+                                           const AnalysisEvidence& evidence, const AnalysisPolicy& policy);
 
 // What to hand to the next analysis as stale_coordinates: those of the masters that this one suspects of waiting for
 // semi-synchronous acknowledgements, since when they stand still.

@@ -138,7 +138,9 @@ struct TopologyInputs {
   // Keeps what the next picture must know of this one: ids, masters, aliases, domains. An alias that was set by hand is
   // not remembered as one that was detected: it must not outlive being taken away.
   void remember(const Topology& topology);
-  // Updates detected_aliases; call it with remember().
+  // The same for a part that has replaced its nodes in `before`; see Topology::with_part().
+  void remember_part(const Topology& before, const Topology& part);
+  // Updates detected_aliases; call it with remember() and remember_part().
   void remember_detected_aliases(const Topology& topology);
   // After a restart: fills detected_aliases so that the clusters' present masters inherit `aliases`.
   void inherit_aliases();
@@ -169,6 +171,13 @@ class Topology {
  public:
   Topology() = default;
   [[nodiscard]] static Topology build(const TopologyInputs& inputs);
+
+  // The members of the clusters of these nodes, and of all clusters that have a common origin with one of those.
+  [[nodiscard]] std::vector<NodeIndex> related_nodes(std::span<const NodeIndex> nodes) const;
+  // A copy in which `part` replaces the nodes of the same keys. `part` is built from newer observations of
+  // related_nodes(), and from `inputs`. The result is what build() would make, at a fraction of the cost. Returns
+  // nothing if a channel, a UUID, an alias or a record connects the part with the rest, or may do so.
+  [[nodiscard]] std::optional<Topology> with_part(const Topology& part, const TopologyInputs& inputs) const;
 
   [[nodiscard]] std::span<const Node> nodes() const noexcept { return nodes_; }           // by key
   [[nodiscard]] std::span<const Cluster> clusters() const noexcept { return clusters_; }  // by name
@@ -203,7 +212,7 @@ class Topology {
  private:
   std::vector<Node> nodes_;
   std::vector<Cluster> clusters_;
-  std::unordered_map<InstanceKey, NodeIndex> by_key_;
+  std::shared_ptr<const std::unordered_map<InstanceKey, NodeIndex>> by_key_;  // null if there is no node
 };
 
 // A server that applications could take for the master of a cluster, but that is not.

@@ -2,12 +2,15 @@
 #include "topology/analysis.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 #include <unordered_set>
 
 #include "analysis/evidence_text.hpp"
 #include "analysis/facts.hpp"
+#include "core/topology_clusters.hpp"
 #include "topology/detail/replication_links.hpp"
 
 namespace topology {
@@ -129,14 +132,14 @@ Finding describe(const Topology& topology, Suspect suspect, const AnalysisEviden
   return finding;
 }
 
-std::vector<Suspect> find_suspects(const Topology& topology, const AnalysisEvidence& evidence,
-                                   const AnalysisPolicy& policy) {
+std::vector<Suspect> find_suspects(const Topology& topology, std::span<const Cluster* const> clusters,
+                                   const AnalysisEvidence& evidence, const AnalysisPolicy& policy) {
   std::unordered_set<InstanceKey> masters_with_second_writers;
   for (const auto& rival : rival_masters(topology)) {
     masters_with_second_writers.insert(rival.master);
   }
   std::vector<Suspect> suspects;
-  for (NodeIndex index = 0; index < topology.nodes().size(); ++index) {
+  for (const auto index : clusters | std::views::transform(&Cluster::members) | std::views::join) {
     const auto& node = topology.nodes()[index];
     if (!is_judgeable(node) || evidence.maintenances.contains(node.key())) {
       continue;
@@ -156,10 +159,15 @@ std::vector<Suspect> find_suspects(const Topology& topology, const AnalysisEvide
 }  // namespace
 
 std::vector<Finding> analyze(const Topology& topology, const AnalysisEvidence& evidence, const AnalysisPolicy& policy) {
-  auto suspects = find_suspects(topology, evidence, policy);
+  return analyze(topology, all_clusters(topology), evidence, policy);
+}
+
+std::vector<Finding> analyze(const Topology& topology, std::span<const Cluster* const> clusters,
+                             const AnalysisEvidence& evidence, const AnalysisPolicy& policy) {
+  auto suspects = find_suspects(topology, clusters, evidence, policy);
   std::ranges::sort(suspects,
                     [&](const Suspect& left, const Suspect& right) { return comes_before(topology, left, right); });
-  std::vector<std::optional<ClusterInfo>> clusters(topology.clusters().size());
+  std::unordered_map<ClusterIndex, ClusterInfo> described;
   std::vector<Finding> findings;
   findings.reserve(suspects.size());
   for (auto& suspect : suspects) {
@@ -168,10 +176,10 @@ std::vector<Finding> analyze(const Topology& topology, const AnalysisEvidence& e
     if (finding.skippable_due_to_downtime && !policy.include_downtimed) {
       continue;
     }
-    if (!clusters[cluster]) {
-      clusters[cluster] = describe_cluster(topology, topology.cluster(cluster), policy);
+    if (!described.contains(cluster)) {
+      described.emplace(cluster, describe_cluster(topology, topology.cluster(cluster), policy));
     }
-    finding.cluster = *clusters[cluster];
+    finding.cluster = described.at(cluster);
     findings.push_back(std::move(finding));
   }
   return findings;

@@ -258,8 +258,12 @@ ClusterId origin_of(const ClusterId& id) {
   return mark == ClusterId::npos ? ClusterId() : id.substr(0, mark);
 }
 
+std::string_view first_origin_of(const ClusterId& id) noexcept {
+  return std::string_view(id).substr(0, id.find(branch_mark));
+}
+
 bool have_common_origin(const ClusterId& one, const ClusterId& other) {
-  return one.substr(0, one.find(branch_mark)) == other.substr(0, other.find(branch_mark));
+  return first_origin_of(one) == first_origin_of(other);
 }
 
 bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server) {

@@ -1,6 +1,7 @@
 // What a cluster is called: its lasting id, its alias, its domain.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "core/topology_edges.hpp"
@@ -16,6 +17,8 @@ void name_clusters(std::vector<Cluster>& clusters, const std::vector<Node>& node
 
 // The id of the cluster that one split off from; "" when it did not.
 [[nodiscard]] ClusterId origin_of(const ClusterId& id);
+// The id of the cluster before any split. The result refers to the argument.
+[[nodiscard]] std::string_view first_origin_of(const ClusterId& id) noexcept;
 
 // Whether the record of that cluster lists the server as an old master.
 [[nodiscard]] bool is_old_master(const TopologyInputs& inputs, const ClusterId& id, const InstanceKey& server);

@@ -80,19 +80,29 @@ void TopologyInputs::remember(const Topology& topology) {
   splits.clear();
   masters.clear();
   errant_gtids.clear();
-  for (const auto& node : topology.nodes()) {
-    cluster_ids[node.key()] = topology.cluster_of(node).id;
+  remember_part(Topology(), topology);
+}
+
+void TopologyInputs::remember_part(const Topology& before, const Topology& part) {
+  for (const auto& node : part.nodes()) {
+    if (const auto index = before.find(node.key())) {
+      const auto& former_id = before.cluster_of(before.node(*index)).id;
+      splits.erase(former_id);
+      masters.erase(former_id);
+      errant_gtids.erase(node.key());
+    }
+    cluster_ids[node.key()] = part.cluster_of(node).id;
     if (!node.errant_gtid_set.empty() || !node.gtid_suspicion.gtid_set.empty()) {
       errant_gtids[node.key()] = {node.errant_gtid_set, node.gtid_suspicion};
     }
   }
-  for (const auto& cluster : topology.clusters()) {
-    masters[cluster.id] = topology.node(cluster.root).key();
+  for (const auto& cluster : part.clusters()) {
+    masters[cluster.id] = part.node(cluster.root).key();
     if (cluster.split_at != SystemTime{}) {
       splits[cluster.id] = cluster.split_at;
     }
     // A root that has not been probed may be a replica of another site, which must not inherit its alias.
-    const auto& root = *topology.node(cluster.root).observation;
+    const auto& root = *part.node(cluster.root).observation;
     const bool is_root_known = root.instance || root.check.last_checked != SystemTime();
     if (is_root_known && cluster.alias != cluster.name && !alias_overrides.contains(cluster.id)) {
       aliases[cluster.id] = cluster.alias;
@@ -101,8 +111,8 @@ void TopologyInputs::remember(const Topology& topology) {
       domains[cluster.id] = cluster.domain;
     }
     // While the holder has not been checked, the claim is undecided.
-    const auto* holder = cluster.claimed_alias.empty() ? nullptr : holder_of(topology, cluster.claimed_alias);
-    if (holder != nullptr && serves(topology.node(holder->root))) {
+    const auto* holder = cluster.claimed_alias.empty() ? nullptr : holder_of(part, cluster.claimed_alias);
+    if (holder != nullptr && serves(part.node(holder->root))) {
       aliases.erase(cluster.id);
     }
   }
@@ -126,25 +136,27 @@ std::vector<RivalMaster> rival_masters(const Topology& topology) {
 
 Topology Topology::build(const TopologyInputs& inputs) {
   Topology topology;
+  NodeByKey by_key;
   topology.nodes_.reserve(inputs.observations.size());
-  topology.by_key_.reserve(inputs.observations.size());
+  by_key.reserve(inputs.observations.size());
   for (auto& observation : sort_observations(inputs.observations)) {
-    topology.by_key_.emplace(observation->key, topology.nodes_.size());
+    by_key.emplace(observation->key, topology.nodes_.size());
     topology.nodes_.emplace_back().observation = std::move(observation);
   }
   for (NodeIndex index = 0; index < topology.nodes_.size(); ++index) {
-    topology.by_key_.try_emplace(plain_name(topology.nodes_[index].key()), index);
+    by_key.try_emplace(plain_name(topology.nodes_[index].key()), index);
   }
-  link_nodes(topology.nodes_, topology.by_key_, inputs);
+  link_nodes(topology.nodes_, by_key, inputs);
   topology.clusters_ = form_clusters(topology.nodes_, inputs);
-  identify_clusters(topology.clusters_, topology.nodes_, topology.by_key_, inputs);
+  identify_clusters(topology.clusters_, topology.nodes_, by_key, inputs);
   name_clusters(topology.clusters_, topology.nodes_, inputs);
-  find_errant_gtids(topology.nodes_, topology.by_key_, inputs);
+  find_errant_gtids(topology.nodes_, by_key, inputs);
+  topology.by_key_ = std::make_shared<const NodeByKey>(std::move(by_key));
   return topology;
 }
 
 std::optional<NodeIndex> Topology::find(const InstanceKey& key) const {
-  return find_node(by_key_, key);
+  return by_key_ ? find_node(*by_key_, key) : std::nullopt;
 }
 
 std::vector<NodeIndex> Topology::masters(const Cluster& cluster) const {

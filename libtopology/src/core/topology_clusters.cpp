@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <compare>
 #include <limits>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -181,6 +182,10 @@ bool is_abandoned(const std::vector<Node>& nodes, const Cluster& cluster) {
   };
   return standing_of(nodes, cluster.root) == Standing::lost &&
          std::none_of(cluster.members.begin(), cluster.members.end(), may_answer);
+}
+
+std::vector<const Cluster*> all_clusters(const Topology& topology) {
+  return {std::from_range, topology.clusters() | std::views::transform([](const Cluster& each) { return &each; })};
 }
 
 std::vector<Cluster> form_clusters(std::vector<Node>& nodes, const TopologyInputs& inputs) {

@@ -25,4 +25,6 @@ enum class Standing {
 // depth and in_cycle of every node. Precondition: link_nodes() has been called.
 [[nodiscard]] std::vector<Cluster> form_clusters(std::vector<Node>& nodes, const TopologyInputs& inputs);
 
+[[nodiscard]] std::vector<const Cluster*> all_clusters(const Topology& topology);
+
 }  // namespace topology

@@ -159,6 +159,10 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   void record_sample(FleetEntry& entry, const mysql::ProbeOutcome& outcome, SystemTime started);
   void sweep_once();
   std::vector<std::shared_ptr<const Observation>> shown_observations() const;
+  void note_change(const InstanceKey& key);
+  void require_change(const InstanceKey& key);
+  void build_fleet();
+  [[nodiscard]] bool build_changed_clusters();
   void follow_renamed_masters();
   void correct_last_probes(const RecordedRoles& roles);
   double jitter() { return std::uniform_real_distribution<>(0.0, 1.0)(random_); }
@@ -189,7 +193,8 @@ class Fleet : public std::enable_shared_from_this<Fleet> {
   std::minstd_rand random_{std::random_device{}()};
 
   std::shared_ptr<const Topology> topology_ = std::make_shared<const Topology>();
-  bool picture_is_old_ = false;
+  bool picture_is_old_ = false;    // as a whole
+  std::set<InstanceKey> changed_;  // since the last snapshot, by more than a routine probe
   SnapshotSchedule schedule_;
   // What the next picture is made from, without observations; and the parts that go when instances do.
   TopologyInputs inputs_;

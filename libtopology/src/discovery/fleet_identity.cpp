@@ -82,6 +82,7 @@ Result<void> Fleet::check_identity(FleetEntry& entry, const Instance& found) {
   }
   if (other && !other->observation->check.last_check_valid) {
     std::swap(cluster_ids_[entry.key], cluster_ids_[other->key]);  // the id and the alias follow the server
+    changed_.insert({entry.key, other->key});
   }
   return {};
 }

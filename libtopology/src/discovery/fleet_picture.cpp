@@ -104,7 +104,7 @@ void Fleet::correct_last_probes(const RecordedRoles& roles) {
       auto now = std::make_shared<Observation>(*old->observation);
       now->left_master = {};
       old->observation = std::move(now);
-      picture_is_old_ = true;
+      require_change(old->key);
     }
     const auto is_outdated = [&](const ReplicationChannel& channel) { return resolved(channel.source) == old_master; };
     if (const auto writer = unreachable(roles.writer);
@@ -115,14 +115,34 @@ void Fleet::correct_last_probes(const RecordedRoles& roles) {
 }
 
 void Fleet::set_roles(const ClusterId& cluster, std::optional<RecordedRoles> roles) {
-  if (!roles) {
-    picture_is_old_ = inputs_.roles.erase(cluster) > 0 || picture_is_old_;
+  if (roles) {
+    correct_last_probes(*roles);
+  }
+  const auto known = inputs_.roles.find(cluster);
+  if (known == inputs_.roles.end() ? !roles : known->second == roles) {
     return;
   }
-  correct_last_probes(*roles);
-  if (auto& known = inputs_.roles[cluster]; known != *roles) {
-    known = std::move(*roles);
-    picture_is_old_ = true;
+  std::vector<InstanceKey> concerned;
+  const auto add_servers = [&](const RecordedRoles& each) {
+    concerned.push_back(each.writer);
+    concerned.append_range(each.old_masters);
+    concerned.append_range(each.guests);
+  };
+  if (known != inputs_.roles.end()) {
+    add_servers(known->second);
+    inputs_.roles.erase(known);
+  }
+  if (roles) {
+    add_servers(*roles);
+    inputs_.roles.emplace(cluster, std::move(*roles));
+  }
+  if (const auto master = inputs_.masters.find(cluster); master != inputs_.masters.end()) {
+    concerned.push_back(master->second);
+  }
+  for (const auto& server : concerned) {
+    if (topology_->find(server)) {
+      require_change(server);
+    }
   }
 }
 
@@ -138,7 +158,7 @@ void Fleet::amend(const InstanceKey& key, const std::function<void(Instance&)>& 
   now->instance = std::move(instance);
   now->not_receiving_since = not_receiving_since(*now);
   entry->observation = now;
-  picture_is_old_ = true;
+  require_change(entry->key);
   probe_soon(*entry);
   events_.on_observed(*now, entry->announced ? before.get() : nullptr);
 }
@@ -159,20 +179,68 @@ void Fleet::follow_clock() {
   picture_is_old_ = true;
 }
 
+void Fleet::note_change(const InstanceKey& key) {
+  changed_.insert(key);
+  schedule_.probed(SnapshotSchedule::Probe::change);
+}
+
+void Fleet::require_change(const InstanceKey& key) {
+  changed_.insert(key);
+  schedule_.require_changes();
+}
+
+void Fleet::build_fleet() {
+  follow_renamed_masters();
+  inputs_.observations = shown_observations();
+  inputs_.alias_of_name = policy_.alias_of_name;
+  inputs_.new_cluster_id = random_hex_id;
+  topology_ = std::make_shared<const Topology>(Topology::build(inputs_));
+  inputs_.remember(*topology_);
+  inputs_.remember_detected_aliases(*topology_);
+}
+
+// Returns false if the changes may concern other clusters, or if the changed ones have most of the servers.
+bool Fleet::build_changed_clusters() {
+  std::vector<NodeIndex> changed;
+  for (const auto& key : changed_) {
+    if (const auto index = topology_->find(key)) {
+      changed.push_back(*index);
+    } else {
+      return false;
+    }
+  }
+  const auto related = topology_->related_nodes(changed);
+  if (2 * related.size() > topology_->nodes().size()) {
+    return false;
+  }
+  for (const auto index : related) {
+    inputs_.observations.push_back(entries_.at(topology_->node(index).key())->observation);
+  }
+  const auto part = Topology::build(inputs_);
+  auto whole = topology_->with_part(part, inputs_);
+  if (!whole) {
+    return false;
+  }
+  inputs_.remember_part(*topology_, part);
+  inputs_.remember_detected_aliases(part);
+  topology_ = std::make_shared<const Topology>(std::move(*whole));
+  return true;
+}
+
 std::shared_ptr<const Topology> Fleet::topology() {
+  using Scope = SnapshotSchedule::Scope;
   follow_clock();
   const auto began = steady_clock::now();
   if (picture_is_old_ || began >= schedule_.due()) {
-    follow_renamed_masters();
-    inputs_.observations = shown_observations();
-    inputs_.alias_of_name = policy_.alias_of_name;
-    inputs_.new_cluster_id = random_hex_id;
-    topology_ = std::make_shared<const Topology>(Topology::build(inputs_));
+    auto scope = picture_is_old_ ? Scope::fleet : schedule_.scope_at(began);
+    if (scope == Scope::fleet || !build_changed_clusters()) {
+      scope = Scope::fleet;
+      build_fleet();
+    }
     inputs_.observations.clear();
-    inputs_.remember(*topology_);
-    inputs_.remember_detected_aliases(*topology_);
+    changed_.clear();
     picture_is_old_ = false;
-    schedule_.built(began, steady_clock::now(), entries_.size(), policy_.poll_interval);
+    schedule_.built(scope, began, steady_clock::now(), entries_.size(), policy_.poll_interval);
   }
   return topology_;
 }

@@ -101,7 +101,7 @@ asio::awaitable<void> Fleet::poll(std::shared_ptr<Fleet> self, FleetEntryPtr ent
       const bool was_wanted = std::exchange(entry->wanted_again, false);
       co_await self->probe(entry);
       if (was_wanted) {
-        self->schedule_.probed(SnapshotSchedule::Probe::change);
+        self->note_change(entry->key);
       }
     }
   }
@@ -215,7 +215,11 @@ asio::awaitable<void> Fleet::absorb(FleetEntryPtr entry, mysql::ProbeOutcome out
   const auto left = before->left_master.is_valid() ? find(before->left_master) : nullptr;
   now->left_master = left_master(*now, *before, left ? left->observation.get() : nullptr);
   entry->observation = now;
-  schedule_.probed(is_routine(*now, *before) ? SnapshotSchedule::Probe::routine : SnapshotSchedule::Probe::change);
+  if (is_routine(*now, *before)) {
+    schedule_.probed(SnapshotSchedule::Probe::routine);
+  } else {
+    note_change(entry->key);
+  }
   if (instance) {
     if (before->instance && before->instance->server_uuid != instance->server_uuid) {
       check_names(names_.seen_before(steady_clock::now(), entry->key));

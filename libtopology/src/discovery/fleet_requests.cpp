@@ -30,7 +30,7 @@ asio::awaitable<ObservationResult> Fleet::fresh_look(FleetEntryPtr entry) {
   }
   co_await wait_on(entry->probe_ended);
   // Callers expect the result in the next snapshot.
-  schedule_.probed(SnapshotSchedule::Probe::change);
+  note_change(entry->key);
   if (const auto delay = schedule_.due() - steady_clock::now(); delay.count() > 0) {
     co_await pause_for(delay);
   }
@@ -215,7 +215,10 @@ asio::awaitable<Result<void>> Fleet::settled(std::shared_ptr<Fleet> self, std::o
     }
     if (!pending) {
       // The schedule must not keep the results from the next snapshot.
-      self->picture_is_old_ = self->picture_is_old_ || has_waited || !member;
+      self->picture_is_old_ = self->picture_is_old_ || !member;
+      if (has_waited && member) {
+        std::ranges::for_each(entries, [&](const FleetEntryPtr& entry) { self->require_change(entry->key); });
+      }
       co_return Result<void>();
     }
     if (steady_clock::now() >= deadline) {

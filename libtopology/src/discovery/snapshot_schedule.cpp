@@ -6,10 +6,14 @@
 namespace topology {
 
 void SnapshotSchedule::probed(Probe result) noexcept {
-  due_ = std::min(due_, result == Probe::routine ? next_for_routine_ : next_for_change_);
+  if (result == Probe::routine) {
+    routine_due_ = next_for_routine_;
+  } else {
+    changes_due_ = std::min(changes_due_, next_for_change_);
+  }
 }
 
-void SnapshotSchedule::built(Clock::time_point began, Clock::time_point ended, std::size_t instances,
+void SnapshotSchedule::built(Scope scope, Clock::time_point began, Clock::time_point ended, std::size_t instances,
                              Clock::duration poll_interval) noexcept {
   constexpr std::size_t small_fleet = 200;
   constexpr int routine_share = 30;
@@ -19,8 +23,11 @@ void SnapshotSchedule::built(Clock::time_point began, Clock::time_point ended, s
   const auto latest = instances > small_fleet ? began + poll_interval / 2 : began;
   paid_until_ = std::min(std::max(paid_until_, began) + change_share * cost, latest + burst);
   next_for_change_ = paid_until_ - burst;
-  next_for_routine_ = std::clamp(began + routine_share * cost, next_for_change_, latest);
-  due_ = Clock::time_point::max();
+  changes_due_ = Clock::time_point::max();
+  if (scope == Scope::fleet) {
+    next_for_routine_ = std::clamp(began + routine_share * cost, next_for_change_, latest);
+    routine_due_ = Clock::time_point::max();
+  }
 }
 
 }  // namespace topology

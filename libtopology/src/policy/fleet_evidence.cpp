@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
+#include <set>
 
 #include "core/other_names.hpp"
 #include "topology/detail/replication_links.hpp"
@@ -70,6 +72,24 @@ bool is_looked_at(const Node& node) noexcept {
 
 bool is_looked_at(const Topology& topology) noexcept {
   return std::ranges::all_of(topology.nodes(), [](const Node& node) { return is_looked_at(node); });
+}
+
+std::vector<const Cluster*> clusters_with_failures(const Topology& topology,
+                                                   const std::unordered_map<InstanceKey, Judgement>& judgements) {
+  std::set<ClusterIndex> failing;
+  for (const auto& [master, judgement] : judgements) {
+    if (const auto index = topology.find(master)) {
+      failing.insert(topology.node(*index).cluster);
+    }
+  }
+  for (const auto& node : topology.nodes()) {
+    if (!node.observation->check.last_check_valid ||
+        (node.depth == 0 && node.instance() != nullptr && node.instance()->read_only)) {
+      failing.insert(node.cluster);
+    }
+  }
+  return {std::from_range,
+          failing | std::views::transform([&](ClusterIndex index) { return &topology.cluster(index); })};
 }
 
 std::unordered_set<ClusterId> clusters_awaiting_probes(const Topology& topology,

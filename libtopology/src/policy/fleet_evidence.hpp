@@ -24,4 +24,8 @@ namespace topology::supervisor {
 [[nodiscard]] std::unordered_set<ClusterId> clusters_awaiting_probes(
     const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
 using recovery::observed_state;
+// The clusters in which the detector suspects a server, a probe has failed, or the master is read-only.
+[[nodiscard]] std::vector<const Cluster*> clusters_with_failures(
+    const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
+
 }  // namespace topology::supervisor

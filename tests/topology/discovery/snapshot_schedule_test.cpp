@@ -30,7 +30,7 @@ struct ProbedFleet {
         longest_delay = std::max(longest_delay, schedule.due() - now);
         continue;
       }
-      schedule.built(now, now + build_time, instances, poll_interval);
+      schedule.built(schedule.scope_at(now), now, now + build_time, instances, poll_interval);
       now += build_time;
       ++snapshots;
     }
@@ -57,6 +57,16 @@ TEST_CASE("Routine probes of a large fleet share a snapshot, and a change does n
   ProbedFleet fleet{10'000, 50ms};
   CHECK(fleet.probe(Probe::routine, 2'000) == 2);
   CHECK(fleet.probe(Probe::change, 1) == 1);
+}
+
+TEST_CASE("A snapshot of the changed clusters leaves the routine results due") {
+  ProbedFleet fleet{10'000, 50ms};
+  fleet.probe(Probe::routine, 2);
+  const auto due = fleet.schedule.due();
+  REQUIRE(due != Time::max());
+  CHECK(fleet.probe(Probe::change, 1) == 1);
+  CHECK(fleet.schedule.due() == due);
+  CHECK(fleet.schedule.scope_at(due) == SnapshotSchedule::Scope::fleet);
 }
 
 TEST_CASE("The changes of one failover are not delayed") {
