@@ -120,7 +120,7 @@ percona() {
   call "forget/c1-mysql-$other/3306"
   eventually 'the scale-down leaves the master' has cluster/c1.ns 'length == 1'
 
-  # Two blank nodes cannot prove that their predecessors are gone; docs/how-to/kubernetes.md has the manual step.
+  # Two blank nodes cannot prove that their predecessors are gone; docs/how-to/operator.md has the manual step.
   for number in 1 2; do stop "orc$number" KILL && rm -r "$work/orc$number"; done
   eventually 'one node of three does not lead' is 500 status 0 raft-health
   for number in 1 2; do start_node "$number" "$keys"; done

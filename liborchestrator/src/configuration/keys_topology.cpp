@@ -18,7 +18,7 @@ constexpr Key connection_keys[] = {
     Key{"MySQLTopologySSLCAFile", topology<&TopologyConnectionSettings::ssl_ca_file>,
         "CA file (PEM) for the servers' certificates."},
     Key{"MySQLTopologySSLSkipVerify", topology<&TopologyConnectionSettings::ssl_skip_verify>,
-        "Do not check the servers' certificates."},
+        "Do not verify the servers' certificates against MySQLTopologySSLCAFile."},
     Key{"MySQLTopologyUseMutualTLS", topology<&TopologyConnectionSettings::use_mutual_tls>,
         "Always connect with TLS, and with the client certificate if one is set."},
     Key{"MySQLTopologyUseMixedTLS", topology<&TopologyConnectionSettings::use_mixed_tls>,
