@@ -184,6 +184,9 @@ std::vector<MetricFamily> families_of(const NodeFigures& node) {
   families.push_back(gauge("orchestrator_poll_stretch",
                            "The factor of the poll interval; above 1 while this node is overloaded.",
                            node.poll_stretch));
+  families.push_back(gauge("orchestrator_event_loop_longest_hold_seconds",
+                           "The longest time for which work had to wait for the event loop, in the last minutes.",
+                           node.longest_hold.count()));
   add_raft(families, node);
   add_group_report(families, node);
   add_recoveries(families, node.recoveries);

@@ -66,6 +66,7 @@ struct NodeFigures {
   bool is_healthy = true;
   bool is_ready = true;
   double poll_stretch = 1;
+  std::chrono::duration<double> longest_hold{};  // of the event loop
 
   std::string_view raft_role = "follower";
   bool is_part_of_quorum = false;

@@ -41,6 +41,7 @@ HttpService::HttpService(asio::any_io_executor executor, const Parts& parts)
       tick_(logged_tasks(executor_), "sampling the discovery queue", std::chrono::seconds(1),
             [this] { return count_queue(); }),
       load_tick_(logged_tasks(executor_), "sampling the load", Load::sample_pause, [this] { return sample_load(); }),
+      hold_tick_(logged_tasks(executor_), "timing the event loop", Load::tick_pause, [this] { return measure_hold(); }),
       backend_(executor_, parts.state, parts.metrics),
       group_watch_(executor_, parts.configuration, parts.group, parts.health),
       fitness_(executor_,
@@ -163,6 +164,7 @@ http::Result<void> HttpService::start() {
   listen_locally(parts_.control_socket);
   tick_.start(net::PeriodicTask::FirstRound::after_pause);
   load_tick_.start();
+  hold_tick_.start();
   backend_.start();
   recovery_watch_.start(services_);
   problem_watch_.start(services_);
@@ -237,6 +239,11 @@ asio::awaitable<void> HttpService::count_queue() {
   co_return;
 }
 
+asio::awaitable<void> HttpService::measure_hold() {
+  load_.tick(Load::Clock::now());
+  co_return;
+}
+
 asio::awaitable<void> HttpService::sample_load() {
   timespec used{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
@@ -273,6 +280,7 @@ asio::awaitable<void> HttpService::stop() {
   copy_checks_.stop();
   tick_.stop();
   load_tick_.stop();
+  hold_tick_.stop();
   backend_.stop();
   group_watch_.stop();
   fitness_.stop();

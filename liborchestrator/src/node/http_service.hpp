@@ -95,6 +95,7 @@ class HttpService {
   boost::asio::awaitable<ControlResult<ReplicaPlan>> prepare_replica(setup::ReplicaPreparation preparation);
   boost::asio::awaitable<void> count_queue();
   boost::asio::awaitable<void> sample_load();
+  boost::asio::awaitable<void> measure_hold();
 
   boost::asio::any_io_executor executor_;
   Parts parts_;
@@ -110,6 +111,7 @@ class HttpService {
   net::PeriodicTask tick_;  // of the queue's samples
   Load load_;
   net::PeriodicTask load_tick_;
+  net::PeriodicTask hold_tick_;
   BackendWatch backend_;
   GroupWatch group_watch_;
   FitnessWatch fitness_;

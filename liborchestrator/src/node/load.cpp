@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace orchestrator {
 
@@ -20,6 +21,14 @@ void Load::sample(Clock::time_point now, Clock::duration cpu_time, std::size_t w
   was_late_ = is_late;
   sampled_at_ = now;
   cpu_time_ = cpu_time;
+}
+
+void Load::tick(Clock::time_point now) {
+  if (now - minute_began_ >= std::chrono::minutes(1)) {
+    minute_began_ = now;
+    previous_hold_ = std::exchange(hold_, {});
+  }
+  hold_ = std::max(hold_, now - std::exchange(ticked_at_, now).value_or(now) - tick_pause);
 }
 
 bool Load::admits(std::string_view route_pattern, Clock::time_point now) {

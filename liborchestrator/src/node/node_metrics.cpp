@@ -93,6 +93,7 @@ NodeFigures NodeMetrics::figures() const {
   figures.is_healthy = health.trouble().empty();
   figures.is_ready = readiness().is_ready;
   figures.poll_stretch = load.stretch();
+  figures.longest_hold = load.longest_hold();
   figures.credentials = credentials.figures();
   const auto status = health.group_status();
   figures.raft_role = role_of(status.role);

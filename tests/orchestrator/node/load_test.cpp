@@ -35,6 +35,21 @@ TEST_CASE("One long request, a busy loop that is on time and a starved process a
   CHECK(load.admits("/api/all-instances", load.now));
 }
 
+TEST_CASE("The longest hold of the event loop is shown for at least a minute, and for two at most") {
+  Load load;
+  auto now = Load::Clock::time_point() + 1h;
+  const auto tick_for = [&](Load::Clock::duration time) {
+    for (const auto end = now + time; now < end;) load.tick(now += Load::tick_pause);
+  };
+  tick_for(50s);
+  CHECK(load.longest_hold() == 0s);
+  now += 300ms;
+  tick_for(1min);
+  CHECK(load.longest_hold() == 300ms);
+  tick_for(1min);
+  CHECK(load.longest_hold() == 0s);
+}
+
 TEST_CASE("An overload stretches the polls and rations the reads of the whole fleet until it is over") {
   SampledLoad load;
   load.run(20, 100ms, 100);
