@@ -34,8 +34,12 @@ endif()
 
 if(TARGET e2e_harness)
   orchestrator_add_bench(server_bench SOURCES server_bench.cpp DEPENDS e2e_harness)
-  orchestrator_add_bench(fleet_bench SOURCES fleet_bench.cpp replayed_fleet.cpp
-    DEPENDS e2e_harness fmt::fmt test_support)
+  add_library(replayed_fleet STATIC replayed_fleet.cpp replayed_rows.cpp)
+  orchestrator_configure_target(replayed_fleet)
+  target_link_libraries(replayed_fleet PUBLIC e2e_harness fmt::fmt)
+  orchestrator_add_bench(fleet_bench SOURCES fleet_bench.cpp DEPENDS replayed_fleet test_support)
+  orchestrator_add_bench(breadth_bench SOURCES breadth_bench.cpp
+    DEPENDS replayed_fleet e2e_routes orchestrator_shell test_support)
   orchestrator_add_bench(failover_bench SOURCES failover_bench.cpp failover_run.cpp DEPENDS failover_harness test_support)
   orchestrator_add_bench(rebuild_bench SOURCES rebuild_bench.cpp DEPENDS failover_harness topology::mysql)
   orchestrator_add_bench(relocate_bench SOURCES relocate_bench.cpp DEPENDS failover_harness)

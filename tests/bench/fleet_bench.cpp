@@ -144,7 +144,7 @@ void measure_successor(e2e::GroupOfServers& group) {
 void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group) {
   const sandbox::Account account{"replay", ""};
   const auto clusters = instances / cluster_size;
-  const ReplayedFleet fleet(clusters, account.name);
+  const ReplayedFleet fleet({.clusters = clusters}, account.name);
   auto layout = sandbox::star(cluster_size);
   layout.semi_sync = is_group ? sandbox::SemiSync::on : sandbox::SemiSync::off;
   sandbox::Topology real(layout);
@@ -160,7 +160,7 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   settings["MasterPingIntervalMilliseconds"] = std::to_string(250 * slowdown);
   auto seeds = "[\"" + real.master().endpoint();
   for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
-    seeds += "\", \"" + fleet.master(cluster);
+    seeds += "\", \"" + fleet.server(cluster, 0);
   }
   settings["DiscoverySeeds"] = seeds + "\"]";
   std::optional<e2e::RunningServer> alone;

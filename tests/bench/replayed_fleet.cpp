@@ -1,9 +1,9 @@
-// Packets: MariaDB Knowledge Base, "Client/Server Protocol". Replacements keep their length, so no header changes.
+// Packets: MariaDB Knowledge Base, "Client/Server Protocol".
 #include "replayed_fleet.hpp"
 
+#include <fmt/format.h>
 #include <sched.h>
 
-#include <boost/algorithm/string/replace.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
@@ -15,6 +15,8 @@
 #include <future>
 #include <map>
 
+#include "replayed_rows.hpp"
+
 namespace bench {
 
 namespace asio = boost::asio;
@@ -23,31 +25,43 @@ using namespace std::string_literals;
 
 namespace {
 
-constexpr std::size_t header_size = 4;
+constexpr std::size_t first_server_id = 1'000'000'001;  // unlike any other value in an answer
 const auto ping = "\x01\x00\x00\x00\x0e"s;
-const auto ping_answer = "\x07\x00\x00\x01\x00\x00\x00\x02\x00\x00\x00"s;
+const auto ping_answer = "\x07\x00\x00\x01\x00\x00\x00"s;  // its status and its count of warnings vary
 const auto login_answer = "\x07\x00\x00\x02\x00\x00\x00\x02\x00\x00\x00"s;
 
 // Cluster 0 is the real one.
-std::string network_of(std::size_t cluster) {
-  return "127." + std::to_string(100 + cluster / 150) + "." + std::to_string(100 + cluster % 150) + ".";
+std::string address_of(const FleetShape& shape, std::size_t cluster, std::size_t member) {
+  constexpr std::size_t block = 150;
+  const auto network = (cluster * ((shape.members + block - 1) / block)) + (member / block);
+  return fmt::format("127.{}.{}.{}", 100 + (network / block), 100 + (network % block), 101 + (member % block));
 }
 
-std::string address_of(std::size_t cluster, std::size_t role) {
-  return network_of(cluster) + std::to_string(101 + role);
+std::string uuid_of(std::size_t cluster, std::size_t member) {
+  return fmt::format("{:08x}-0000-4000-8000-{:012x}", cluster, member);
 }
 
-sandbox::Layout recorded_layout() {
+sandbox::Layout recorded_layout(const FleetShape& shape) {
   auto layout = sandbox::star(3);
+  layout.flavour = shape.flavour;
   for (std::size_t role = 0; role < layout.nodes.size(); ++role) {
-    layout.nodes[role].address = address_of(0, role);
+    layout.nodes[role].address = address_of(shape, 0, role);
+    layout.nodes[role].settings.push_back(fmt::format("server_id={}", first_server_id + role));
   }
   return layout;
 }
 
-std::size_t payload_size(const std::string& packet) {
-  const auto byte = [&](std::size_t at) { return std::size_t{static_cast<unsigned char>(packet[at])}; };
-  return byte(0) | byte(1) << 8U | byte(2) << 16U;
+// The transactions of the former masters, in the form of gtid_executed.
+std::string history_of(const FleetShape& shape) {
+  std::string text;
+  for (std::size_t master = 0; master < shape.former_masters; ++master) {
+    text += uuid_of(0, master);
+    for (std::size_t interval = 0; interval <= shape.holes / shape.former_masters; ++interval) {
+      text += fmt::format(":{}-{}", (interval * 1000) + 1, (interval * 1000) + 998);
+    }
+    text += ",\n";
+  }
+  return text;
 }
 
 std::string read_packet(tcp::socket& socket) {
@@ -60,7 +74,6 @@ std::string read_packet(tcp::socket& socket) {
 
 struct Recording {
   tcp::socket upstream;
-  std::string directory;  // a part of each data directory's name
   std::string greeting{};
   std::map<std::string, std::string> answers{};  // by the client's packet
   bool is_logged_in = false;
@@ -72,21 +85,27 @@ const std::string& answer(Recording& recording, const std::string& packet) {
   if (bytes.empty()) {
     asio::write(recording.upstream, asio::buffer(packet + ping));
     bytes = read_packet(recording.upstream);
-    for (auto next = read_packet(recording.upstream); next != ping_answer; next = read_packet(recording.upstream)) {
+    for (auto next = read_packet(recording.upstream); !next.starts_with(ping_answer);
+         next = read_packet(recording.upstream)) {
       bytes += next;
     }
   }
   return bytes;
 }
 
+struct Copy {
+  Recording& recording;
+  Replacements replacements;
+  std::map<std::string, std::string> answers{};  // by the client's packet
+};
+
 // Ends by an exception when the client has gone.
-asio::awaitable<void> serve(tcp::socket client, std::size_t cluster, Recording& recording) {
+asio::awaitable<void> serve(tcp::socket client, Copy& copy) {
   constexpr char quit = 1;
-  auto directory = std::to_string(cluster);
-  directory.resize(recording.directory.size(), '-');
-  auto reply = recording.greeting;
+  auto& recording = copy.recording;
+  const auto* reply = &std::as_const(recording.greeting);
   for (bool is_login = true;; is_login = false) {
-    co_await asio::async_write(client, asio::buffer(reply), asio::use_awaitable);
+    co_await asio::async_write(client, asio::buffer(*reply), asio::use_awaitable);
     std::string packet(header_size, '\0');
     co_await asio::async_read(client, asio::buffer(packet), asio::use_awaitable);
     packet.resize(header_size + payload_size(packet));
@@ -98,34 +117,62 @@ asio::awaitable<void> serve(tcp::socket client, std::size_t cluster, Recording& 
     if (!is_login && packet[header_size] == quit) {
       co_return;
     }
-    reply = is_login ? login_answer : answer(recording, packet);
-    boost::replace_all(reply, network_of(0), network_of(cluster));
-    boost::replace_all(reply, recording.directory, directory);
+    if (!is_login && !copy.answers.contains(packet)) {
+      copy.answers.emplace(packet, with_replaced_values(answer(recording, packet), copy.replacements));
+    }
+    reply = is_login ? &login_answer : &copy.answers.at(packet);
   }
 }
 
-asio::awaitable<void> accept(tcp::acceptor listener, std::size_t cluster, Recording& recording) {
+asio::awaitable<void> accept(tcp::acceptor listener, Copy copy) {
   for (;;) {
     auto client = co_await listener.async_accept(asio::use_awaitable);
-    asio::co_spawn(listener.get_executor(), serve(std::move(client), cluster, recording), asio::detached);
+    asio::co_spawn(listener.get_executor(), serve(std::move(client), copy), asio::detached);
   }
 }
 
-// With a descriptor table of its own, like a separate process: it needs ten for each cluster.
-void replay(const std::stop_token& stop, sandbox::Topology& real, std::size_t first, std::size_t last,
+// What all copies are made from.
+struct Original {
+  FleetShape shape;
+  sandbox::Topology& servers;
+  std::vector<std::string> uuids;  // empty for MariaDB
+  std::string history;
+
+  // The master is a copy of the real master, and all other members are copies of the first real replica.
+  [[nodiscard]] Replacements replacements_for(std::size_t cluster, std::size_t member) const {
+    const auto source = shape.is_chain && member > 2 ? member - 1 : 0;
+    const auto stand_ins = member == 0 ? std::vector<std::size_t>{0, 1, 2} : std::vector{source, member};
+    Replacements all;
+    for (std::size_t role = 0; role < stand_ins.size(); ++role) {
+      all.parts.emplace_back(servers[role].host(), address_of(shape, cluster, stand_ins[role]));
+      all.values.emplace(std::to_string(servers[role].port()), std::to_string(servers.master().port()));
+      all.values.emplace(std::to_string(first_server_id + role), std::to_string(first_server_id + stand_ins[role]));
+      if (!uuids.empty()) all.values.emplace(uuids[role], uuid_of(cluster, stand_ins[role]));
+    }
+    all.parts.emplace_back(servers.directory().filename(), fmt::format("{}-{}", cluster, member));
+    if (!uuids.empty()) all.parts.emplace_back(uuids[0] + ":", history + uuid_of(cluster, 0) + ":");
+    return all;
+  }
+};
+
+// With a descriptor table of its own, like a separate process: it needs ten for each cluster of three.
+void replay(const std::stop_token& stop, const Original& original, std::size_t first, std::size_t last,
             std::promise<void> listens) {
   ::unshare(CLONE_FILES);
   asio::io_context loop(1);
   std::deque<Recording> recordings;
   try {
-    for (auto& server : real.servers()) {
-      auto& recording =
-          recordings.emplace_back(Recording{tcp::socket(loop), server.directory().parent_path().filename()});
-      recording.upstream.connect({asio::ip::make_address(server.host()), server.port()});
+    for (auto* server : {&original.servers[0], &original.servers[1]}) {
+      auto& recording = recordings.emplace_back(tcp::socket(loop));
+      recording.upstream.connect({asio::ip::make_address(server->host()), server->port()});
       recording.greeting = read_packet(recording.upstream);
-      for (auto cluster = first; cluster <= last; ++cluster) {
-        const tcp::endpoint at(asio::ip::make_address(address_of(cluster, recordings.size() - 1)), server.port());
-        asio::co_spawn(loop, accept(tcp::acceptor(loop, at), cluster, recording), asio::detached);
+    }
+    for (auto cluster = first; cluster <= last; ++cluster) {
+      for (std::size_t member = 0; member < original.shape.members; ++member) {
+        const tcp::endpoint at(asio::ip::make_address(address_of(original.shape, cluster, member)),
+                               original.servers.master().port());
+        Copy copy{recordings[member == 0 ? 0 : 1], original.replacements_for(cluster, member)};
+        asio::co_spawn(loop, accept(tcp::acceptor(loop, at), std::move(copy)), asio::detached);
       }
     }
   } catch (const std::exception&) {
@@ -140,26 +187,36 @@ void replay(const std::stop_token& stop, sandbox::Topology& real, std::size_t fi
 
 }  // namespace
 
-ReplayedFleet::ReplayedFleet(std::size_t clusters, const std::string& account)
-    : real_(recorded_layout()), master_port_(real_.master().port()) {
+ReplayedFleet::ReplayedFleet(const FleetShape& shape, const std::string& account)
+    : shape_(shape), real_(recorded_layout(shape)), port_(real_.master().port()) {
   constexpr std::size_t clusters_of_a_thread = 1000;
-  for (auto& server : real_.servers()) {
-    server.execute("SET sql_log_bin = 0");
-    server.execute("SET GLOBAL connect_timeout = 600");  // the first client's login is passed on
-    server.execute("CREATE USER " + account);
-    server.execute("GRANT ALL ON *.* TO " + account);
+  Original original{shape, real_, {}, history_of(shape)};
+  // A cluster that has never had a transaction would show no GTID set.
+  real_.master().execute("CREATE USER " + account);
+  real_.master().execute("GRANT ALL ON *.* TO " + account);
+  // A copy never shows a change, so a node would persist super_read_only again and again.
+  if (shape.flavour == sandbox::Flavour::mysql) {
+    real_.master().execute("REVOKE PERSIST_RO_VARIABLES_ADMIN ON *.* FROM " + account);
   }
-  for (std::size_t first = 1; first <= clusters; first += clusters_of_a_thread) {
+  if (!real_.wait_caught_up(real_.master(), std::chrono::minutes(1))) {
+    throw std::runtime_error("the recorded replicas do not catch up");
+  }
+  for (auto& server : real_.servers()) {
+    server.execute("SET GLOBAL connect_timeout = 600");  // the first client's login is passed on
+    if (shape.flavour == sandbox::Flavour::mysql)
+      original.uuids.push_back(server.query("SELECT @@server_uuid").scalar());
+  }
+  for (std::size_t first = 1; first <= shape.clusters; first += clusters_of_a_thread) {
     std::promise<void> listens;
     auto has_begun = listens.get_future();
-    threads_.emplace_back(replay, std::ref(real_), first, std::min(clusters, first + clusters_of_a_thread - 1),
+    threads_.emplace_back(replay, original, first, std::min(shape.clusters, first + clusters_of_a_thread - 1),
                           std::move(listens));
     has_begun.get();
   }
 }
 
-std::string ReplayedFleet::master(std::size_t cluster) const {
-  return address_of(cluster + 1, 0) + ":" + std::to_string(master_port_);
+std::string ReplayedFleet::server(std::size_t cluster, std::size_t member) const {
+  return fmt::format("{}:{}", address_of(shape_, cluster + 1, member), port_);
 }
 
 }  // namespace bench

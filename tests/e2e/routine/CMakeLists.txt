@@ -14,5 +14,5 @@ orchestrator_add_long_test(e2e_long_fleet env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2
 orchestrator_add_long_test(e2e_long_routine env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2 $<TARGET_FILE:e2e_routine_test> "[mysql]")
 orchestrator_add_test(e2e_retire_test LABELS e2e SOURCES retire_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_every_route_test LABELS e2e SOURCES every_route_test.cpp
-  DEPENDS failover_harness e2e_storage Boost::json TIMEOUT 240)
+  DEPENDS failover_harness e2e_routes e2e_storage Boost::json TIMEOUT 240)
 target_compile_definitions(e2e_every_route_test PRIVATE SOURCE_DIRECTORY="${PROJECT_SOURCE_DIR}")

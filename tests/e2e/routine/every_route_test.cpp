@@ -5,11 +5,11 @@
 #include <boost/json.hpp>
 #include <map>
 #include <regex>
-#include <sstream>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "all_routes.hpp"
 #include "kept_state.hpp"
 #include "routine/newcomer.hpp"
 
@@ -17,39 +17,6 @@ namespace {
 
 using namespace std::chrono_literals;
 namespace json = boost::json;
-
-struct Route {
-  std::string method;
-  std::string pattern;
-  bool acts;
-};
-
-// The manual's tables are generated from the route table, and openapi.json is checked against it.
-std::vector<Route> all_routes() {
-  std::vector<Route> routes;
-  const std::regex row(R"(\| (`[^|]*) \| (viewer|operator|admin).*)");
-  const std::regex code("`([^`]+)`");
-  std::istringstream manual(e2e::file_text(SOURCE_DIRECTORY "/docs/reference/http-api.md"));
-  bool are_operations = false;
-  for (std::string line; std::getline(manual, line);) {
-    are_operations = are_operations || line.starts_with("| Operations |");
-    std::smatch cells;
-    if (!std::regex_match(line, cells, row)) continue;
-    for (std::sregex_iterator each(cells[1].first, cells[1].second, code); each != std::sregex_iterator(); ++each) {
-      const auto path = "/api/" + each->str(1);
-      routes.push_back({"GET", are_operations ? path + "/:host/:port" : path, cells[2] != "viewer"});
-      if (are_operations) routes.push_back({"GET", path + "/:host/:port/:toHost/:toPort", cells[2] != "viewer"});
-    }
-  }
-  const auto description = json::parse(e2e::file_text(SOURCE_DIRECTORY "/liborchestrator/src/web/openapi.json"));
-  for (const auto& [path, methods] : description.at("paths").as_object()) {
-    if (path == "/events" || path == "/changes") continue;  // they wait for a change
-    const bool is_post = methods.as_object().contains("post");
-    const auto pattern = std::regex_replace(std::string(path), std::regex(R"(\{(\w+)\})"), ":$1");
-    routes.push_back({is_post ? "POST" : "GET", "/api/v3" + pattern, is_post && !path.starts_with("/log")});
-  }
-  return routes;
-}
 
 std::string target_of(std::string pattern, e2e::DatabaseCluster& servers) {
   const std::vector<std::pair<std::string, std::string>> values{
@@ -113,7 +80,7 @@ TEST_CASE("no route acts for a stranger, a local user or a foreign web page") {
   auto& servers = user.cluster.servers;
   REQUIRE(user.setup({"--account", "guard", "--observe", "0", "--apply"}).exit_status == 0);
   REQUIRE(user.setup({"--account", "guard", "--observe", "0", "--apply", "--nodes", "n1,n2,n3"}).exit_status == 0);
-  const auto routes = all_routes();
+  const auto routes = e2e::all_routes();
   REQUIRE(routes.size() > 300);
   const std::map<std::string, Caller> callers{
       {"stranger", {"X-Forwarded-For: 192.0.2.1\r\n"}},
