@@ -75,10 +75,10 @@ class LoadedNode {
     await_rest();
   }
 
-  // The least of three runs, since the node's periodic work can only add to a run.
+  // The lesser of two runs, since the node's periodic work can only add to a run.
   [[nodiscard]] std::optional<Cost> cost_of(const Request& request) const {
     auto least = measure(request);
-    for (int run = 1; run < 3 && least && least->cpu > 2; ++run) {
+    if (least && least->cpu > 2) {
       least = measure(request).transform(
           [&](Cost cost) { return Cost{std::min(cost.cpu, least->cpu), std::min(cost.hold, least->hold)}; });
     }
@@ -156,17 +156,18 @@ class LoadedNode {
     if (!support::wait_until(is_at_rest, 120s, 2s)) throw std::runtime_error("the node does not come to rest");
   }
 
-  // A hold is the CPU time that the node spends while a health check waits for its answer.
+  // A hold is the CPU time that the node spends while a health check waits for its answer. Those checks take CPU time
+  // too, so the request is sent a second time for them.
   [[nodiscard]] std::optional<Cost> measure(const Request& request) const {
-    Cost cost;
     const auto before = cpu_milliseconds(node_.pid());
+    if (!request.send()) return std::nullopt;
+    Cost cost{.cpu = cpu_milliseconds(node_.pid()) - before};
     auto answered = std::async(std::launch::async, request.send);
     while (answered.wait_for(2ms) != std::future_status::ready) {
       const auto asked_at = cpu_milliseconds(node_.pid());
       static_cast<void>(sandbox::http_request({.port = node_.port(), .target = "/health/live", .timeout = 60s}));
       cost.hold = std::max(cost.hold, cpu_milliseconds(node_.pid()) - asked_at);
     }
-    cost.cpu = cpu_milliseconds(node_.pid()) - before;
     return answered.get() ? std::optional(cost) : std::nullopt;
   }
 
