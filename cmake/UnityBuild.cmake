@@ -1,7 +1,8 @@
 # Compiles each library and each part of the programs as one file (ORCHESTRATOR_UNITY_BUILD), so that Asio's templates are
 # instantiated once for all of its sources.
 # Names in anonymous namespaces must therefore differ within a target.
-option(ORCHESTRATOR_UNITY_BUILD "Compile the source files of each library and program together" OFF)
+string(COMPARE NOTEQUAL "${CMAKE_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}" is_subproject)
+option(ORCHESTRATOR_UNITY_BUILD "Compile the source files of each library and program together" ${is_subproject})
 
 # Versions and layouts are compiled anew for the tests of upgrades (tests/e2e/next_version). The others, none of which
 # includes Asio, have names that other files have, too.
