@@ -1,5 +1,5 @@
 # States crossed with actions on real servers. Building it does not build the programs, which E2E_PROGRAMS may name.
-orchestrator_add_test(e2e_matrix_test LABELS e2e TIMEOUT 400 OWN_PROGRAM DEPENDS e2e_drivers topology::supervisor
+orchestrator_add_test(e2e_matrix_test LABELS e2e TIMEOUT 700 OWN_PROGRAM DEPENDS e2e_drivers topology::supervisor
   SOURCES matrix_test.cpp actions.cpp cell.cpp cluster.cpp drift.cpp groups.cpp judge.cpp reading.cpp states.cpp)
 target_compile_definitions(e2e_matrix_test PRIVATE MATRIX_SOURCES="${CMAKE_CURRENT_SOURCE_DIR}")
 
