@@ -67,7 +67,9 @@ constexpr Key recovery_keys[] = {
         "lose."),
     recovery<&R::reduce_analysis_count>("ReduceReplicationAnalysisCount", "Not needed: the analysis runs in memory.")
         .without_effect(),
-    recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes", "How long a detected failure stays active."),
+    recovery<&R::detection_block>("FailureDetectionPeriodBlockMinutes",
+                                  "How long a detected failure stays active. Meanwhile, another failure of the server "
+                                  "is listed, but runs no OnFailureDetectionProcesses."),
     recovery<&R::recovery_block_minutes>("RecoveryPeriodBlockMinutes",
                                          "RecoveryPeriodBlockSeconds in minutes, used when that key is absent."),
     recovery<&R::recovery_block>("RecoveryPeriodBlockSeconds",

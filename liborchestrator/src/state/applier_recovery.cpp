@@ -22,6 +22,22 @@ std::optional<std::uint64_t> in_the_way(RecordStore& store, const ClaimRecovery&
   return std::nullopt;
 }
 
+// Whether the server has become reachable again after its latest detection of this kind. A node with an earlier version
+// of the state does not ask that, and all nodes must have the same rows.
+bool has_returned_since_detection(RecordStore& store, const Detection& detection) {
+  constexpr int first_version = 4;
+  if (version_of(store) < first_version) return false;
+  const auto latest =
+      store.select<Detection>("WHERE `hostname` = ? AND `port` = ? AND `actionable` = ? ORDER BY `id` DESC LIMIT 1",
+                              values(detection.key.hostname, detection.key.port, detection.actionable));
+  const auto events =
+      store.select<TopologyEvent>("WHERE `hostname` = ? AND `port` = ? ORDER BY `at`", values(detection.key));
+  const auto is_return = [&](const TopologyEvent& before, const TopologyEvent& after) {
+    return !before.status.reachable && after.status.reachable && after.at > latest.front().detected_at;
+  };
+  return std::ranges::adjacent_find(events, is_return) != events.end();
+}
+
 }  // namespace
 
 Answer Applier::operator()(const SwitchRecoveries& command) {
@@ -37,12 +53,16 @@ Answer Applier::operator()(const RegisterDetection& command) {
   const auto active =
       store_.select<Detection>("WHERE `active` = 1 AND `hostname` = ? AND `port` = ? AND `actionable` = ?",
                                values(detection.key.hostname, detection.key.port, detection.actionable));
-  if (!active.empty()) return {.outcome = Outcome::unchanged, .id = active.front().id, .existed = true};
+  const bool is_repeated = !active.empty();
+  if (is_repeated && !has_returned_since_detection(store_, detection)) {
+    return {.outcome = Outcome::unchanged, .id = active.front().id, .existed = true};
+  }
+  // A repeated failure is listed, but does not prolong the period in which the hooks do not run again.
   detection.id = next_id("detection");
-  detection.active = true;
-  detection.ended_at = {};
+  detection.active = !is_repeated;
+  detection.ended_at = is_repeated ? detection.detected_at : Time();
   store_.put(detection);
-  return {.id = detection.id, .count = 1};
+  return {.id = detection.id, .count = 1, .existed = is_repeated};
 }
 
 std::uint64_t Applier::end_detections(std::string_view condition, const std::vector<Value>& parameters, Time at) {

@@ -172,6 +172,33 @@ TEST_CASE("A detection is registered once while it is active") {
   CHECK(must_apply(*state, Expire{.history_before = at(11)}).count == 2);
 }
 
+TEST_CASE("A server that fails again within the period has a second detection, which runs no hooks") {
+  const auto state = empty_state();
+  const auto version = GENERATE(3U, 4U);
+  must_apply(*state, RaiseVersion{version});
+  const auto probe = [&](int time, InstanceStatus status) {
+    must_apply(*state, RecordInstance{{.key = a, .cluster_id = "c"}, at(time), status});
+  };
+  const auto detect = [&](int time) {
+    return must_apply(*state, RegisterDetection{{.key = a, .actionable = true, .detected_at = at(time)}});
+  };
+  const Answer same_failure{.outcome = Outcome::unchanged, .id = 1, .existed = true};
+  probe(1, {.reachable = true});
+  CHECK(detect(10) == Answer{.id = 1, .count = 1});
+  probe(11, {.reachable = true, .read_only = true});
+  probe(12, {.reachable = false});
+  CHECK(detect(13) == same_failure);
+
+  probe(20, {.reachable = true});
+  // The nodes of a group with version 3 must all store the same rows.
+  CHECK(detect(30) == (version == 3 ? same_failure : Answer{.id = 2, .count = 1, .existed = true}));
+  probe(31, {.reachable = false});
+  CHECK(detect(32) == same_failure);
+
+  must_apply(*state, Expire{.detections_before = at(11)});
+  CHECK_FALSE(detect(40).existed);
+}
+
 TEST_CASE("Recoveries are found by what the interface asks for, the newest first") {
   const auto state = empty_state();
   for (int i = 1; i <= 3; ++i) {
