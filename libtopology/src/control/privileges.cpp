@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
+#include <ranges>
 
 namespace topology::mysql {
 namespace {
@@ -71,24 +71,18 @@ bool super_includes(Need need, const ServerVersion& version) noexcept {
   return !version.is_mariadb() || version.number < (need == Need::read_only ? read_only_left : all_left);
 }
 
-using Names = std::set<std::string, std::less<>>;
-
-// The names between GRANT and ON *.* in one row of SHOW GRANTS; nothing for grants on other objects and of roles.
-Names global_privileges(std::string_view grant) {
+// Whether the name is between GRANT and ON *.* in one row of SHOW GRANTS. Grants on other objects and of roles have
+// none.
+bool grants_globally(std::string_view grant, std::string_view privilege) {
   constexpr std::string_view start = "GRANT ";
-  Names names;
   const auto end = grant.find(" ON *.* TO ");
   if (!grant.starts_with(start) || end == std::string_view::npos) {
-    return names;
+    return false;
   }
-  auto list = grant.substr(start.size(), end - start.size());
-  while (!list.empty()) {
-    const auto length = std::min(list.find(','), list.size());
-    names.emplace(list.substr(0, length));
-    list.remove_prefix(std::min(length + 1, list.size()));
-    list.remove_prefix(std::min(list.find_first_not_of(' '), list.size()));
-  }
-  return names;
+  return std::ranges::any_of(grant.substr(start.size(), end - start.size()) | std::views::split(','), [&](auto part) {
+    const std::string_view name(part);
+    return name.substr(std::min(name.find_first_not_of(' '), name.size())) == privilege;
+  });
 }
 
 }  // namespace
@@ -113,7 +107,7 @@ std::string grant_text(std::string_view privilege, std::string_view account, std
 
 bool has_privilege(const ResultSet& grants, std::string_view privilege) {
   for (std::size_t i = 0; i < grants.size(); ++i) {
-    if (global_privileges(grants.row(i).text(std::size_t{0})).contains(privilege)) {
+    if (grants_globally(grants.row(i).text(std::size_t{0}), privilege)) {
       return true;
     }
   }

@@ -8,6 +8,7 @@
 #include "control/decode_state.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
+#include "core/time_slice.hpp"
 
 namespace topology::mysql {
 
@@ -30,6 +31,14 @@ VariableNames semi_sync_variables(const ServerState& state) {
   return names;
 }
 
+// Each step visits all servers. A whole run on a small model is shorter than a slice.
+boost::asio::awaitable<void> share_event_loop(const ServerModel& model) {
+  constexpr std::size_t small_model = 8;
+  if (model.servers.size() > small_model) {
+    co_await TimeSlice::await();
+  }
+}
+
 ControlBackend::Answer<void> read_into(ServerModel& model, ControlBackend& real, Deadline deadline) {
   auto state = co_await real.read_state(deadline);
   // As in a real run, a receiver that has just been started gets time to connect.
@@ -42,6 +51,7 @@ ControlBackend::Answer<void> read_into(ServerModel& model, ControlBackend& real,
     co_return state.error();
   }
   const auto position = co_await real.read_log_position(deadline);
+  co_await share_event_loop(model);
   if (!model.servers.contains(state->key)) {
     const bool is_dead = model.assumed_dead.contains(state->key);
     model.add({std::move(*state), position ? *position : BinlogCoordinates(), true, is_dead});
@@ -101,6 +111,7 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
       co_return read.error();
     }
   }
+  co_await share_event_loop(*model);
   auto& modeled = model->servers.at(key);
   if (std::exchange(modeled.source_name, source_name) != source_name && source_name != key) {
     model->replicate();  // a receiver that has never connected finds it only by this name
@@ -133,6 +144,7 @@ ModelSession::Answer<std::vector<ResultSet>> ModelSession::ask(ControlStatements
   }
   if (real_) {
     auto answers = co_await real_->ask(std::move(statements), deadline);
+    co_await share_event_loop(*model_);
     co_return answers;
   }
   std::vector<ResultSet> answers;
@@ -144,6 +156,7 @@ ModelSession::Answer<std::vector<ResultSet>> ModelSession::ask(ControlStatements
 }
 
 ModelSession::Answer<ServerState> ModelSession::read_state(Deadline deadline) {
+  co_await share_event_loop(*model_);
   apply_delayed();
   // A backlog may never end, so it counts as applied only when the real server shows that.
   const auto backlog = modeled_.backlog;
@@ -222,6 +235,7 @@ ModelSession::Answer<void> ModelSession::execute(const Change& change, ControlSt
   if (!granted) {
     co_return granted;
   }
+  co_await share_event_loop(*model_);
   using Fault = ServerModel::Fault;
   const auto fault = is_alive() && model_->before_change ? model_->before_change(server.key, change) : Fault::none;
   if (fault == Fault::refused) {

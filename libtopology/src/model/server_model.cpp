@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "control/change_source.hpp"
@@ -80,7 +81,7 @@ TransactionSet part_from(const TransactionSet& retrieved, const ServerState& sou
 }
 
 // ServerState::executed leaves out the writes of a MariaDB master that has a channel.
-TransactionSet sent_by(const ServerModel::Server& source) {
+TransactionSet logged_by(const ServerModel::Server& source) {
   const auto& state = source.state;
   if (!source.is_real) {
     return state.executed;
@@ -191,26 +192,69 @@ void reset_gtids(ServerState& state, const ResetGtids& reset) {
 
 }  // namespace
 
-// What each source sends, computed once for all of its replicas.
-class ServerModel::Sent {
+// Finds each source and what it sends once for all of its replicas. No server may be added while it lives.
+class ServerModel::Sources {
  public:
-  struct Transactions {
-    TransactionSet set;
-    std::string text;
-  };
+  explicit Sources(ServerModel& model) : model_(model) {}
 
-  const Transactions& by(const Server& source) {
-    const auto [found, is_new] = known_.try_emplace(&source);
+  // Null if the source is not in the model.
+  Server* of(const ReplicationChannel& channel) {
+    auto& servers = model_.servers;
+    if (const auto named = servers.find(channel.source); named != servers.end()) {
+      return &named->second;
+    }
+    const auto known = others_.find(std::tie(channel.source, channel.source_server_id, channel.source_uuid));
+    if (known != others_.end()) {
+      return known->second;
+    }
+    const auto found = servers.find(model_.source_key(channel));
+    return others_[{channel.source, channel.source_server_id, channel.source_uuid}] =
+               found == servers.end() ? nullptr : &found->second;
+  }
+
+  const TransactionSet& sent_by(const Server& source) {
+    const auto [found, is_new] = sent_.try_emplace(&source);
     if (is_new) {
-      found->second.set = sent_by(source);
-      found->second.text = found->second.set.to_string();
+      found->second = logged_by(source);
     }
     return found->second;
   }
-  void forget(const Server& changed) { known_.erase(&changed); }
+
+  const std::string& text_sent_by(const Server& source) {
+    const auto [found, is_new] = texts_.try_emplace(&source);
+    if (is_new) {
+      found->second = sent_by(source).to_string();
+    }
+    return found->second;
+  }
+
+  // A source that has not been read has at least what its receivers have retrieved.
+  const TransactionSet& sent_by_unread(const InstanceKey& source) {
+    const auto [found, is_new] = unread_.try_emplace(source);
+    if (!is_new) {
+      return found->second;
+    }
+    for (const auto& [key, other] : model_.servers) {
+      const auto same = std::ranges::find(other.state.channels, source, &ReplicationChannel::source);
+      if (same != other.state.channels.end() && same->io_thread == ThreadState::running) {
+        extend(found->second, retrieved_by(other.state, *same));
+      }
+    }
+    return found->second;
+  }
+
+  void forget(const Server& changed) {
+    sent_.erase(&changed);
+    texts_.erase(&changed);
+  }
+  void begin_pass() { unread_.clear(); }
 
  private:
-  std::map<const Server*, Transactions> known_;
+  ServerModel& model_;
+  std::map<std::tuple<InstanceKey, std::uint32_t, std::string>, Server*, std::less<>> others_;
+  std::map<const Server*, TransactionSet> sent_;
+  std::map<const Server*, std::string> texts_;
+  std::map<InstanceKey, TransactionSet> unread_;
 };
 
 InstanceKey ServerModel::source_key(const ReplicationChannel& channel) const {
@@ -230,12 +274,6 @@ InstanceKey ServerModel::source_key(const ReplicationChannel& channel) const {
     }
   }
   return channel.source;
-}
-
-ServerModel::Server* ServerModel::source_of(const ReplicationChannel& channel) {
-  auto found = servers.find(channel.source);
-  found = found == servers.end() ? servers.find(source_key(channel)) : found;
-  return found == servers.end() ? nullptr : &found->second;
 }
 
 void ServerModel::apply(Server& server, const Change& change) {
@@ -311,10 +349,10 @@ void ServerModel::apply(Server& server, const Change& change) {
   replicate();
 }
 
-bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sent& sent) {
+bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sources& sources) {
   auto& state = replica.state;
   bool has_changed = false;
-  auto* const source = is_started(channel.io_thread) ? source_of(channel) : nullptr;
+  auto* const source = is_started(channel.io_thread) ? sources.of(channel) : nullptr;
   if (const auto seen = replica.disconnected.find(channel.name);
       seen != replica.disconnected.end() && is_started(channel.io_thread)) {
     channel.last_io_errno = seen->second.last_io_errno;
@@ -324,10 +362,12 @@ bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sent& se
   } else if (source != nullptr && source->is_dead && source->state.key != source_key(channel)) {
     // The source has never been read, and its receivers have not noticed its death yet. They keep what they have.
   } else if (source != nullptr) {
-    const auto& [set, text] = sent.by(*source);
-    has_changed = channel.io_thread != ThreadState::running || channel.retrieved_gtid_set != text;
-    if (has_changed) {
-      channel.retrieved_gtid_set = text;
+    const auto& set = sources.sent_by(*source);
+    has_changed = channel.io_thread != ThreadState::running;
+    auto& retrieved = replica.retrieved[channel.name];
+    if (std::exchange(retrieved, set) != set || channel.retrieved_gtid_set.empty() != set.empty()) {
+      has_changed = true;
+      channel.retrieved_gtid_set = sources.text_sent_by(*source);
     }
     channel.io_thread = ThreadState::running;
     channel.source_server_id = source->state.server_id;
@@ -337,21 +377,15 @@ bool ServerModel::receive(Server& replica, ReplicationChannel& channel, Sent& se
     state.semi_sync.replica_status = state.semi_sync.replica_enabled;
     source->state.semi_sync.master_clients += state.semi_sync.replica_status ? 1 : 0;
   } else if (awaits_backlogs && replica.is_real && channel.io_thread == ThreadState::running) {
-    // Its source has not been read, and has at least what it has sent to others.
-    for (const auto& [key, other] : servers) {
-      const auto same = std::ranges::find(other.state.channels, channel.source, &ReplicationChannel::source);
-      if (same != other.state.channels.end() && same->io_thread == ThreadState::running) {
-        has_changed = extend(state.received, retrieved_by(other.state, *same)) || has_changed;
-      }
-    }
+    has_changed = extend(state.received, sources.sent_by_unread(channel.source));
   } else if (!is_started(channel.io_thread)) {
     state.semi_sync.replica_status = false;
   }
   return has_changed;
 }
 
-bool ServerModel::replicate(Server& replica, ReplicationChannel& channel, Sent& sent) {
-  const bool has_received = receive(replica, channel, sent);
+bool ServerModel::replicate(Server& replica, ReplicationChannel& channel, Sources& sources) {
+  const bool has_received = receive(replica, channel, sources);
   if (channel.sql_thread != ThreadState::running || channel.sql_delay.count() != 0 || replica.backlog) {
     return has_received;
   }
@@ -359,23 +393,24 @@ bool ServerModel::replicate(Server& replica, ReplicationChannel& channel, Sent& 
   if (!apply_received(replica)) {
     return has_received;
   }
-  sent.forget(replica);
+  sources.forget(replica);
   return true;
 }
 
 // One pass for each server is enough for the longest chain.
 void ServerModel::replicate() {
-  Sent sent;
+  Sources sources(*this);
   bool has_changed = true;
   for (auto passes = std::min<std::size_t>(servers.size(), 8); has_changed && passes > 0; --passes) {
     has_changed = false;
+    sources.begin_pass();
     for (auto& [key, server] : servers) {
       server.state.semi_sync.master_clients = 0;
       server.state.semi_sync.replica_status = server.state.semi_sync.replica_status && !server.state.channels.empty();
     }
     for (auto& [key, server] : servers) {
       for (auto& channel : server.state.channels) {
-        has_changed = (!server.is_dead && replicate(server, channel, sent)) || has_changed;
+        has_changed = (!server.is_dead && replicate(server, channel, sources)) || has_changed;
       }
     }
   }
@@ -403,10 +438,11 @@ void ServerModel::add(Server server) {
     }
   }
   const auto& added = servers.insert_or_assign(key, std::move(server)).first->second;
+  Sources sources(*this);
   // Servers are read side by side, so a source that was read first may be added last.
   const auto pass_up = [&](const Server& replica, const ReplicationChannel& channel) {
     const auto is_new_pair = [&](const Server* source) { return &replica == &added || source == &added; };
-    auto* source = channel.io_thread == ThreadState::running ? source_of(channel) : nullptr;
+    auto* source = channel.io_thread == ThreadState::running ? sources.of(channel) : nullptr;
     if (source != nullptr && is_new_pair(source) && source->log_position < channel.read_coordinates) {
       source->log_position = channel.read_coordinates;
     }
@@ -415,7 +451,7 @@ void ServerModel::add(Server server) {
         const auto retrieved = retrieved_by(replica.state, channel);
         add_executed(source->state, source->is_real ? part_from(retrieved, source->state, *this) : retrieved);
       }
-      source = source->state.channels.empty() ? nullptr : source_of(source->state.channels.front());
+      source = source->state.channels.empty() ? nullptr : sources.of(source->state.channels.front());
     }
   };
   for (const auto& [name, replica] : servers) {

@@ -106,9 +106,10 @@ class MysqlHistory final : public MasterHistory {
   [[nodiscard]] std::optional<MysqlGtidSet> find_common() const {
     std::optional<MysqlGtidSet> common;
     auto witnesses = 0;
+    const auto is_of_master = [&](const auto& part) { return std::ranges::contains(master_uuids_, part.first.uuid); };
     for (const auto* server : direct_replicas(servers_)) {
       const auto& received = mysql_set(server->state.received);
-      if (received.without_uuids(master_uuids_) != received) {
+      if (std::ranges::any_of(received.sources(), is_of_master)) {
         common = common ? common->intersected(received) : received;
         ++witnesses;
       }

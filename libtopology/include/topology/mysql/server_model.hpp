@@ -35,6 +35,8 @@ class ServerModel {
     std::optional<ReplicationChannel> backlog{};
     InstanceKey source_name{};  // see ConnectOptions
     Error login_error{};        // unless it is real: the error of every new session, if any
+    // What the model last wrote to each channel's retrieved_gtid_set. A long set is compared faster than its text.
+    std::map<std::string, TransactionSet> retrieved{};
   };
 
   enum class Fault {
@@ -64,12 +66,11 @@ class ServerModel {
   [[nodiscard]] InstanceKey source_key(const ReplicationChannel& channel) const;
 
  private:
-  class Sent;
+  class Sources;
 
-  [[nodiscard]] Server* source_of(const ReplicationChannel& channel);
   // Both return whether they have changed something that another channel may depend on.
-  bool receive(Server& replica, ReplicationChannel& channel, Sent& sent);
-  bool replicate(Server& replica, ReplicationChannel& channel, Sent& sent);
+  bool receive(Server& replica, ReplicationChannel& channel, Sources& sources);
+  bool replicate(Server& replica, ReplicationChannel& channel, Sources& sources);
 };
 
 }  // namespace topology::mysql

@@ -1,11 +1,10 @@
 // Builds a model of a cluster in which some servers are dead, and runs its recoveries there.
 #include "supervisor/health/predictions.hpp"
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <boost/container_hash/hash.hpp>
 
 #include "core/format.hpp"
+#include "core/time_slice.hpp"
 #include "engine/run_all.hpp"
 #include "policy/recovered_kind.hpp"
 #include "policy/scenario.hpp"
@@ -62,7 +61,7 @@ void assume_crashes(WhatIf& result, mysql::ServerModel& model, const ReadinessFa
 }
 
 // The master has what its last ping or any replica has shown, and sends all of it to the receivers that run.
-std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Assumptions& given) {
+asio::awaitable<std::shared_ptr<mysql::ServerModel>> model_of(const Topology& topology, const Assumptions& given) {
   constexpr unsigned access_denied = 1045;
   auto model = std::make_shared<mysql::ServerModel>();
   std::vector<const Node*> nodes;
@@ -70,6 +69,7 @@ std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Ass
   std::ranges::stable_sort(nodes, {}, &Node::depth);
   std::set<InstanceKey> unprivileged;
   for (const auto* const node : nodes) {
+    co_await TimeSlice::await();
     const auto& key = node->key();
     if (node->instance() == nullptr) {
       model->servers[key].is_dead = true;
@@ -89,7 +89,7 @@ std::shared_ptr<mysql::ServerModel> model_of(const Topology& topology, const Ass
   model->before_change = [unprivileged](const InstanceKey& server, const mysql::Change&) {
     return unprivileged.contains(server) ? mysql::ServerModel::Fault::refused : mysql::ServerModel::Fault::none;
   };
-  return model;
+  co_return model;
 }
 
 void take_master_plan(WhatIf& result, const recovery::RecoveryReport& report) {
@@ -150,7 +150,7 @@ asio::awaitable<void> play(WhatIf& result, const Assumptions& given) {
   const auto scenario =
       assume_deaths(cluster, {result.dead.begin(), result.dead.end()}, facts.view, facts.policy.analysis);
   const auto& topology = *scenario.view.topology;
-  const auto model = model_of(topology, given);
+  const auto model = co_await model_of(topology, given);
   assume_crashes(result, *model, facts);
   for (const auto& finding : scenario.findings) {
     const bool is_master = finding.key == result.master;
@@ -187,13 +187,12 @@ asio::awaitable<void> play(WhatIf& result, const Assumptions& given) {
   check_semi_sync(result, topology, *model);
 }
 
-// Workers share the list. Each yields between two clusters, so that pings and real recoveries go on.
+// Workers share the list, because a recovery that fails on the model waits for its timeouts.
 asio::awaitable<void> play_next(std::vector<WhatIf>& results, std::size_t& next, const Assumptions& given) {
-  const auto executor = co_await asio::this_coro::executor;
   while (next < results.size()) {
     auto& result = results[next++];
+    co_await TimeSlice::await();
     co_await play(result, given);
-    co_await asio::post(executor, asio::use_awaitable);
   }
 }
 

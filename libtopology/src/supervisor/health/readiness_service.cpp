@@ -14,6 +14,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/server_start.hpp"
+#include "core/time_slice.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/own_settings.hpp"
@@ -116,7 +117,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 
   // The facts of one answer, with what they refer to.
   struct Facts {
-    Facts(FleetView fleet, std::shared_ptr<const SupervisorPolicy> current, const SettingsByServer& settings)
+    Facts(FleetView fleet, std::shared_ptr<const SupervisorPolicy> current)
         : view(std::move(fleet)), policy(std::move(current)), all{view, *policy, {}, recent_recoveries, settings} {}
     Facts(const Facts&) = delete;
     Facts& operator=(const Facts&) = delete;
@@ -124,6 +125,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
     FleetView view;
     std::shared_ptr<const SupervisorPolicy> policy;
     std::vector<Recovery> recent_recoveries;
+    SettingsByServer settings;  // a copy, because the cache changes while the clusters are judged
     ReadinessFacts all;
   };
 
@@ -141,7 +143,8 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<void> ask_servers(const ClusterSelection& selection, Settings settings);
   [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
   asio::awaitable<Result<void>> gather(const ClusterSelection& selection, Settings settings, Facts& facts);
-  [[nodiscard]] std::vector<ClusterReadiness> judge(const ClusterSelection& selection, Facts& facts) const;
+  [[nodiscard]] asio::awaitable<std::vector<ClusterReadiness>> judge(const ClusterSelection& selection,
+                                                                     Facts& facts) const;
   asio::awaitable<Answer> ask_and_judge(ClusterSelection selection, Settings settings);
 
   std::shared_ptr<const SupervisorPolicy> policy_;  // an answer keeps the one that it began with
@@ -382,7 +385,8 @@ std::vector<RefusedLogin> ReadinessService::Impl::refused_logins() const {
   return all;
 }
 
-std::vector<ClusterReadiness> ReadinessService::Impl::judge(const ClusterSelection& selection, Facts& facts) const {
+asio::awaitable<std::vector<ClusterReadiness>> ReadinessService::Impl::judge(const ClusterSelection& selection,
+                                                                             Facts& facts) const {
   auto& all = facts.all;
   facts.view = context_.view(selection.topology);
   all.state_server = state_server_;
@@ -393,14 +397,24 @@ std::vector<ClusterReadiness> ReadinessService::Impl::judge(const ClusterSelecti
   all.supervisor_blockers = blockers_;
   all.last_ping = [this](const InstanceKey& master) { return context_.monitor.detector().last_seen(master); };
   all.pings = [this](const InstanceKey& master) { return context_.monitor.detector().pings(master); };
+  for (const auto* cluster : selection.clusters) {
+    for (const auto member : cluster->members) {
+      if (const auto known = settings_.find(selection.topology->node(member).key()); known != settings_.end()) {
+        facts.settings.insert(*known);
+      }
+    }
+  }
   std::vector<ClusterReadiness> found;
   for (const auto* cluster : selection.clusters) {
+    if (!found.empty()) {
+      co_await TimeSlice::await();
+    }
     found.push_back(readiness_of(*cluster, all));
   }
-  return found;
+  co_return found;
 }
 
-// Nothing else may run between the last reading of settings_ and their evaluation.
+// Nothing else may run between the last reading of settings_ and the copy that judge() makes.
 asio::awaitable<Result<void>> ReadinessService::Impl::gather(const ClusterSelection& selection, Settings settings,
                                                              Facts& facts) {
   const auto decided = co_await read_decisions(facts);
@@ -413,12 +427,12 @@ asio::awaitable<Result<void>> ReadinessService::Impl::gather(const ClusterSelect
 
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(ClusterSelection selection,
                                                                                 Settings settings) {
-  Facts facts(context_.view(selection.topology), policy_, settings_);
+  Facts facts(context_.view(selection.topology), policy_);
   const auto gathered = co_await gather(selection, settings, facts);
   if (!gathered) {
     co_return gathered.error();
   }
-  auto clusters = judge(selection, facts);
+  auto clusters = co_await judge(selection, facts);
   const auto age = clusters.size() == 1 && selection.is_requested ? Settings::fresh : settings;
   co_await predictions_.confirm(clusters, facts.all, age);
   for (auto& cluster : clusters) {
@@ -431,7 +445,7 @@ asio::awaitable<std::vector<WhatIf>> ReadinessService::Impl::what_if(std::shared
                                                                      std::set<InstanceKey> dead) {
   const net::Tasks::Guest guest(self->context_.tasks);
   ClusterSelection selection{self->context_.discovery.topology()};
-  Facts facts(self->context_.view(selection.topology), self->policy_, self->settings_);
+  Facts facts(self->context_.view(selection.topology), self->policy_);
   const auto is_dead = [&](NodeIndex index) { return dead.contains(selection.topology->node(index).key()); };
   for (const auto& each : selection.topology->clusters()) {
     if (std::ranges::any_of(each.members, is_dead) && !is_left_behind(each, facts.view)) {
@@ -440,7 +454,7 @@ asio::awaitable<std::vector<WhatIf>> ReadinessService::Impl::what_if(std::shared
   }
   const auto gathered = co_await self->gather(selection, Settings::recent, facts);
   facts.all.recoveries = gathered ? facts.all.recoveries : GlobalRecoveries::unknown;
-  const auto clusters = self->judge(selection, facts);
+  const auto clusters = co_await self->judge(selection, facts);
   auto results = co_await self->predictions_.what_if(clusters, dead, facts.all);
   co_return results;
 }
