@@ -45,9 +45,10 @@ if(TARGET e2e_harness)
   orchestrator_add_bench(relocate_bench SOURCES relocate_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(pseudo_gtid_bench SOURCES pseudo_gtid_bench.cpp DEPENDS failover_harness)
   orchestrator_add_bench(takeover_bench SOURCES takeover_bench.cpp DEPENDS failover_harness test_support)
-  orchestrator_add_bench(switchover_memory_bench SOURCES switchover_memory_bench.cpp
-    DEPENDS failover_harness test_support)
-  orchestrator_add_long_test(switchover_memory $<TARGET_FILE:switchover_memory_bench>)
+  orchestrator_add_bench(endurance_bench SOURCES endurance_bench.cpp DEPENDS failover_harness fmt::fmt test_support)
+  foreach(kind IN ITEMS failovers switchovers)
+    orchestrator_add_long_test(endurance_${kind} $<TARGET_FILE:endurance_bench> ${kind})
+  endforeach()
   orchestrator_add_bench(group_bench SOURCES group_bench.cpp provisioning/large_state.cpp
     DEPENDS e2e_harness orchestrator_group orchestrator_state fmt::fmt test_support)
   orchestrator_add_bench(client_bench SOURCES client_bench.cpp DEPENDS e2e_harness orchestrator::control test_support)

@@ -4,7 +4,6 @@
 // requests that contain the text.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/resource.h>
 
 #include <deque>
 #include <functional>
@@ -77,6 +76,7 @@ class LoadedNode {
 
   // The lesser of two runs, since the node's periodic work can only add to a run.
   [[nodiscard]] std::optional<Cost> cost_of(const Request& request) const {
+    await_usual_load();
     auto least = measure(request);
     if (least && least->cpu > 2) {
       least = measure(request).transform(
@@ -154,6 +154,15 @@ class LoadedNode {
       return now - std::exchange(before, now) < 200;
     };
     if (!support::wait_until(is_at_rest, 120s, 2s)) throw std::runtime_error("the node does not come to rest");
+  }
+
+  // An overloaded node refuses the costly reads, and its clients repeat them later.
+  void await_usual_load() const {
+    const auto is_usual = [&] {
+      const auto metrics = sandbox::http_request({.port = node_.port(), .target = "/metrics"}).body;
+      return metrics.contains("\norchestrator_poll_stretch 1\n");
+    };
+    if (!support::wait_until(is_usual, 120s, 500ms)) throw std::runtime_error("the node stays overloaded");
   }
 
   // A hold is the CPU time that the node spends while a health check waits for its answer. Those checks take CPU time
@@ -239,10 +248,7 @@ void run(std::deque<std::string> arguments) {
 
 int main(int argc, char* argv[]) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
-  rlimit files{};
-  getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = files.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &files);
+  raise_file_limit();
   try {
     run({std::from_range, std::span(argv, static_cast<std::size_t>(argc)).subspan(1)});
   } catch (const std::exception& error) {

@@ -2,15 +2,15 @@
 // Usage: fleet_bench [--baseline PROGRAM] [real:SERVERS | replayed:INSTANCES[:POLL_SECONDS] | group:...]...
 // group is the same as replayed, in the recommended deployment instead of on one node.
 #include <fmt/format.h>
-#include <sys/resource.h>
+#include <fmt/ranges.h>
 
 #include <atomic>
 #include <cstdio>
 #include <deque>
-#include <future>
 #include <map>
 #include <optional>
 #include <span>
+#include <thread>
 
 #include "group_of_servers.hpp"
 #include "process_figures.hpp"
@@ -25,6 +25,7 @@ using namespace std::chrono_literals;
 using namespace bench;
 
 constexpr std::size_t cluster_size = 3;
+constexpr std::size_t real_clusters = 9;  // each fails over once
 
 // The masters are in data center 101, by their address.
 e2e::Settings fleet_settings(const sandbox::Account& account) {
@@ -94,30 +95,49 @@ void measure_real(std::size_t servers, const std::vector<std::string>& programs)
 }
 
 // Until a replica is writable.
-double failover_milliseconds(const e2e::RunningServer& server, sandbox::Topology& cluster) {
-  std::atomic<bool> is_reading = true;
-  std::atomic<int> answers = 0;
-  std::vector<std::future<void>> readers;
-  while (readers.size() < 8) {
-    readers.push_back(std::async(std::launch::async, [&] {
-      while (is_reading) {
-        const bool is_refused = server.get("all-instances").status == 503;
-        ++answers;
-        if (is_refused) let_pass(1s);  // as Retry-After says
-      }
-    }));
-  }
+double failover_milliseconds(sandbox::Topology& cluster) {
   const auto is_writable = [&](std::size_t number) {
     return cluster[number].query("SELECT @@read_only + 0").scalar() == "0";
   };
-  bool is_replaced = support::wait_until([&] { return answers >= 16; }, 60s);
   const auto start = Clock::now();
   cluster.master().kill();
-  is_replaced = is_replaced && support::wait_until([&] { return is_writable(1) || is_writable(2); }, 60s, 2ms);
-  const auto time = milliseconds_since(start);
-  is_reading = false;
-  if (!is_replaced) throw std::runtime_error("no failover within 60 s");
-  return time;
+  if (!support::wait_until([&] { return is_writable(1) || is_writable(2); }, 60s, 2ms)) {
+    throw std::runtime_error("no failover within 60 s");
+  }
+  return milliseconds_since(start);
+}
+
+void measure_failovers(const e2e::RunningServer& server, std::deque<sandbox::Topology>& clusters) {
+  std::atomic<int> answers = 0;
+  std::atomic<int> refusals = 0;
+  const auto read = [&](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+      const bool is_refused = server.get("all-instances").status == 503;
+      ++answers;
+      refusals += is_refused ? 1 : 0;
+      if (is_refused) let_pass(1s);  // as Retry-After says
+    }
+  };
+  std::vector<std::jthread> readers;
+  while (readers.size() < 8) readers.emplace_back(read);
+  if (!support::wait_until([&] { return answers >= 16; }, 60s)) throw std::runtime_error("the readers get no answers");
+  std::vector<double> times;
+  for (auto& cluster : clusters) {
+    times.push_back(failover_milliseconds(cluster));
+    let_pass(1s);  // the rest of that recovery is not a part of the next one
+  }
+  print_figure("failover while 8 clients read all-instances", times);
+  std::printf("  %d of their %d requests were refused\n", refusals.load(), answers.load());
+}
+
+void add_account(sandbox::Topology& cluster, const std::string& name) {
+  cluster.master().execute("CREATE USER " + name);
+  cluster.master().execute("GRANT ALL ON *.* TO " + name);
+  // A session keeps the global privileges that its account had at the login.
+  const auto has_grant = [&] {
+    return sandbox::caught_up(cluster[1], cluster[0]) && sandbox::caught_up(cluster[2], cluster[0]);
+  };
+  if (!support::wait_until(has_grant, 60s)) throw std::runtime_error("the replicas do not catch up");
 }
 
 void measure_what_if(const e2e::RunningServer& server, std::size_t clusters) {
@@ -147,22 +167,19 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   const ReplayedFleet fleet({.clusters = clusters}, account.name);
   auto layout = sandbox::star(cluster_size);
   layout.semi_sync = is_group ? sandbox::SemiSync::on : sandbox::SemiSync::off;
-  sandbox::Topology real(layout);
-  real.master().execute("CREATE USER " + account.name);
-  real.master().execute("GRANT ALL ON *.* TO " + account.name);
-  // A session keeps the global privileges that its account had at the login.
-  const auto has_grant = [&] { return sandbox::caught_up(real[1], real[0]) && sandbox::caught_up(real[2], real[0]); };
-  if (!support::wait_until(has_grant, 60s)) throw std::runtime_error("the replicas do not catch up");
+  std::deque<sandbox::Topology> real;
+  std::vector<std::string> seeds;
+  while (real.size() < real_clusters) {
+    add_account(real.emplace_back(layout), account.name);
+    seeds.push_back(real.back().master().endpoint());
+  }
   auto settings = fleet_settings(account);
-  // Only the real cluster runs under `wait`, because a replayed server cannot change a variable.
-  if (is_group) settings.merge(recommended_settings("^" + real.master().host() + ":"));
+  // Only the real clusters run under `wait`, because a replayed server cannot change a variable.
+  if (is_group) settings.merge(recommended_settings("^" + real.front().master().host() + ":"));
   settings["InstancePollSeconds"] = std::to_string(slowdown);
   settings["MasterPingIntervalMilliseconds"] = std::to_string(250 * slowdown);
-  auto seeds = "[\"" + real.master().endpoint();
-  for (std::size_t cluster = 0; cluster < clusters; ++cluster) {
-    seeds += "\", \"" + fleet.server(cluster, 0);
-  }
-  settings["DiscoverySeeds"] = seeds + "\"]";
+  for (std::size_t cluster = 0; cluster < clusters; ++cluster) seeds.push_back(fleet.server(cluster, 0));
+  settings["DiscoverySeeds"] = fmt::format("{}", seeds);
   std::optional<e2e::RunningServer> alone;
   std::optional<e2e::GroupOfServers> group;
   is_group ? group.emplace(3, settings).start() : alone.emplace(settings).start();
@@ -172,7 +189,9 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   // The log is read instead of all-instances, which would slow the discovery and which an overloaded node may refuse.
   // On a busy machine, the last few instances can take minutes.
   const auto reached = [&] { return static_cast<double>(count_of(server.log(), " is reachable: ")); };
-  const auto are_reached = [&] { return reached() >= 0.99 * static_cast<double>((clusters + 1) * cluster_size); };
+  const auto are_reached = [&] {
+    return reached() >= 0.99 * static_cast<double>((clusters + real_clusters) * cluster_size);
+  };
   if (!support::wait_until(are_reached, 300s, 500ms)) {
     throw std::runtime_error("too few instances were reached:\n" + sandbox::last_lines(server.directory() / "log", 20));
   }
@@ -183,11 +202,14 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   if (is_group) processes.emplace_back("follower", (*group)[group->follower()].pid());
   print_idle_costs(processes,
                    std::max<std::chrono::seconds>(clusters > 0 ? 20s : 5s, std::chrono::seconds(2 * slowdown)));
-  if (is_group) await_durability(server, real.master().endpoint());
-  print_figure("failover while 8 clients read all-instances", {failover_milliseconds(server, real)});
+  for (auto& cluster : real) {
+    if (is_group) await_durability(server, cluster.master().endpoint());
+  }
+  measure_failovers(server, real);
   if (clusters > 0) measure_what_if(server, clusters);
   const auto log = server.log();
-  print_figure("living masters judged dead", {static_cast<double>(count_of(log, " is dead, judged in")) - 1}, "times");
+  print_figure("living masters judged dead",
+               {static_cast<double>(count_of(log, " is dead, judged in")) - real_clusters}, "times");
   print_figure("instance became reachable", {reached()}, "times");
   print_figure("instance became unreachable", {static_cast<double>(count_of(log, " cannot be probed: "))}, "times");
   print_figure("overloaded", {static_cast<double>(count_of(log, "this node is overloaded"))}, "times");
@@ -201,10 +223,7 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
 
 int main(int argc, char* argv[]) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
-  rlimit files{};
-  getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = files.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &files);
+  const auto file_limit = raise_file_limit();
   try {
     const auto given = std::span(argv, static_cast<std::size_t>(argc)).subspan(1);
     std::deque<std::string> arguments(given.begin(), given.end());
@@ -221,7 +240,7 @@ int main(int argc, char* argv[]) {
       const auto count = std::stoul(argument.substr(argument.find(':') + 1));
       if (argument.starts_with("real:")) {
         measure_real(count, programs);
-      } else if (2 * count > files.rlim_cur) {
+      } else if (2 * count > file_limit) {
         std::printf("%zu instances: not measured; that needs ulimit -n %zu\n", count, 2 * count);
       } else {
         const auto colon = argument.rfind(':');

@@ -1,6 +1,7 @@
 // What benchmarks measure of a running server.
 #pragma once
 
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -38,6 +39,15 @@ inline double resident_megabytes(pid_t pid) {
     }
   }
   return 0;
+}
+
+// Raises this process's limit of open files as far as it may, and returns it.
+inline rlim_t raise_file_limit() {
+  rlimit files{};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+  return files.rlim_cur;
 }
 
 inline std::size_t count_of(const std::string& text, const std::string& part) {
