@@ -173,7 +173,7 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   CAPTURE(said);
   CHECK(contains(said,
                  "the group uses version 5 of the state, this program knows up to version 4; other nodes run "
-                 "orchestrator 0.7.0-next"));
+                 "orchestrator 0.8.0-next"));
   CHECK(e2e::kept_state(group[left].state_file()) == before);
   group.wipe(left);
   const auto said_blank = said_at_its_end(group[left]);

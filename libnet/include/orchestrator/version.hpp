@@ -3,7 +3,7 @@
 
 // NOLINTBEGIN(cppcoreguidelines-macro-usage,cppcoreguidelines-macro-to-enum,modernize-macro-to-enum): for #if
 #define ORCHESTRATOR_VERSION_MAJOR 0
-#define ORCHESTRATOR_VERSION_MINOR 7
+#define ORCHESTRATOR_VERSION_MINOR 8
 #define ORCHESTRATOR_VERSION_PATCH 0
 
 // 10203 for release 1.2.3.
