@@ -37,6 +37,7 @@ if(TARGET e2e_harness)
   add_library(replayed_fleet STATIC replayed_fleet.cpp replayed_rows.cpp)
   orchestrator_configure_target(replayed_fleet)
   target_link_libraries(replayed_fleet PUBLIC e2e_harness fmt::fmt)
+  target_include_directories(replayed_fleet INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
   orchestrator_add_bench(fleet_bench SOURCES fleet_bench.cpp DEPENDS replayed_fleet test_support)
   orchestrator_add_bench(breadth_bench SOURCES breadth_bench.cpp
     DEPENDS replayed_fleet e2e_routes orchestrator_shell test_support)

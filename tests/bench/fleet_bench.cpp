@@ -130,14 +130,18 @@ void measure_failovers(const e2e::RunningServer& server, std::deque<sandbox::Top
   std::printf("  %d of their %d requests were refused\n", refusals.load(), answers.load());
 }
 
-void add_account(sandbox::Topology& cluster, const std::string& name) {
-  cluster.master().execute("CREATE USER " + name);
-  cluster.master().execute("GRANT ALL ON *.* TO " + name);
-  // A session keeps the global privileges that its account had at the login.
-  const auto has_grant = [&] {
+// A session keeps the global privileges that its account had at the login, so the replicas are awaited.
+void add_account(std::deque<sandbox::Topology>& clusters, const std::string& name) {
+  for (auto& cluster : clusters) {
+    cluster.master().execute("CREATE USER " + name);
+    cluster.master().execute("GRANT ALL ON *.* TO " + name);
+  }
+  const auto has_grant = [](sandbox::Topology& cluster) {
     return sandbox::caught_up(cluster[1], cluster[0]) && sandbox::caught_up(cluster[2], cluster[0]);
   };
-  if (!support::wait_until(has_grant, 60s)) throw std::runtime_error("the replicas do not catch up");
+  if (!support::wait_until([&] { return std::ranges::all_of(clusters, has_grant); }, 60s)) {
+    throw std::runtime_error("the replicas do not catch up");
+  }
 }
 
 void measure_what_if(const e2e::RunningServer& server, std::size_t clusters) {
@@ -169,10 +173,8 @@ void measure_replayed(std::size_t instances, std::size_t slowdown, bool is_group
   layout.semi_sync = is_group ? sandbox::SemiSync::on : sandbox::SemiSync::off;
   std::deque<sandbox::Topology> real;
   std::vector<std::string> seeds;
-  while (real.size() < real_clusters) {
-    add_account(real.emplace_back(layout), account.name);
-    seeds.push_back(real.back().master().endpoint());
-  }
+  while (real.size() < real_clusters) seeds.push_back(real.emplace_back(layout).master().endpoint());
+  add_account(real, account.name);
   auto settings = fleet_settings(account);
   // Only the real clusters run under `wait`, because a replayed server cannot change a variable.
   if (is_group) settings.merge(recommended_settings("^" + real.front().master().host() + ":"));

@@ -29,6 +29,16 @@ std::string random_hex_id() {
   return id;
 }
 
+// Whether the roles say only what the snapshot shows without them.
+bool shows_roles(const Topology& topology, const ClusterId& id, const RecordedRoles& roles) {
+  const auto writer = topology.find(roles.writer);
+  if (!writer || !roles.old_masters.empty() || !roles.guests.empty()) {
+    return false;
+  }
+  const auto& cluster = topology.cluster_of(topology.node(*writer));
+  return cluster.id == id && cluster.root == *writer && !cluster.is_guest;
+}
+
 }  // namespace
 
 std::vector<std::shared_ptr<const Observation>> Fleet::shown_observations() const {
@@ -120,6 +130,11 @@ void Fleet::set_roles(const ClusterId& cluster, std::optional<RecordedRoles> rol
   }
   const auto known = inputs_.roles.find(cluster);
   if (known == inputs_.roles.end() ? !roles : known->second == roles) {
+    return;
+  }
+  // Each cluster of a new fleet gets such roles. A snapshot for each would take quadratic time.
+  if (known == inputs_.roles.end() && shows_roles(*topology_, cluster, *roles)) {
+    inputs_.roles.emplace(cluster, std::move(*roles));
     return;
   }
   std::vector<InstanceKey> concerned;

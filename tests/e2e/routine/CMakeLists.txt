@@ -16,3 +16,5 @@ orchestrator_add_test(e2e_retire_test LABELS e2e SOURCES retire_test.cpp DEPENDS
 orchestrator_add_test(e2e_every_route_test LABELS e2e SOURCES every_route_test.cpp
   DEPENDS failover_harness e2e_routes e2e_storage Boost::json TIMEOUT 240)
 target_compile_definitions(e2e_every_route_test PRIVATE SOURCE_DIRECTORY="${PROJECT_SOURCE_DIR}")
+orchestrator_add_test(e2e_large_fleet_test LABELS e2e SOURCES large_fleet_test.cpp OWN_PROGRAM DEPENDS replayed_fleet
+  TIMEOUT 300)

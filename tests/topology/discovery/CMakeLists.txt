@@ -1,5 +1,5 @@
-foreach(name IN ITEMS forgetting_test instance_names_test master_changes_test outside_names_test poll_schedule_test snapshot_schedule_test
-    stored_observation_test turnstile_test)
+foreach(name IN ITEMS forgetting_test instance_names_test master_changes_test outside_names_test poll_schedule_test recorded_roles_test
+    snapshot_schedule_test stored_observation_test turnstile_test)
   orchestrator_add_test(${name} LABELS unit SOURCES ${name}.cpp DEPENDS topology::discovery)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src")
 endforeach()
