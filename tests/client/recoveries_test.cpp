@@ -56,13 +56,13 @@ TEST_CASE("failed parts, a provisional verdict and a reopened master are shown a
              Catch::Contains("of db1:3306: it takes writes again\n"));
 }
 
-TEST_CASE("the steps of a recovery are a table", "[client]") {
+TEST_CASE("the steps of a recovery are a table, in the order of their beginnings", "[client]") {
   CHECK(recovery_step_table(decoded_list<orchestrator::RecoveryDetails::Step>(boost::json::parse(R"js([
     {"at":"2026-12-18T19:05:12.345678Z","name":"freeze","phase":"begins","message":"stopping"},
-    {"at":"2026-12-18T19:05:12.346Z","name":"","phase":"done","message":"freeze: 2 of 2 (after 35 ms)"},
-    {"at":"2026-12-18T19:05:13.000Z","name":"hook","phase":"failed","message":"exit\nstatus 3"}])js"))) ==
-        "TIME (UTC)    STEP    RESULT  DETAILS\n"
-        "19:05:12.346  freeze  done    2 of 2 (after 35 ms)\n"
+    {"at":"2026-12-18T19:05:13.000Z","name":"hook","phase":"failed","message":"exit\nstatus 3"},
+    {"at":"2026-12-18T19:05:12.346Z","name":"","phase":"done","message":"freeze: 2 of 2 (after 935 ms)"}])js"))) ==
+        "BEGUN (UTC)   STEP    RESULT  DETAILS\n"
+        "19:05:12.346  freeze  done    2 of 2 (ended after 935 ms)\n"
         "19:05:13.000  hook    FAILED  exit\\nstatus 3\n");
 }
 

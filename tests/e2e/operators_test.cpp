@@ -125,6 +125,7 @@ TEST_CASE("audit lines go to the file that the configuration names") {
                     topology.master().endpoint() + "]\tmust_not\t\n";
   CHECK(support::wait_until([&] { return contains(text_of(file), line); }, 10s));
   CHECK(server.get("audit").body == "[]");
+  CHECK(contains(server.client({"audit"}).errors, "only if AuditToBackendDB is true"));
 }
 
 TEST_CASE("an audit file that blocks stops nothing, and gets its lines when it does not block any more") {

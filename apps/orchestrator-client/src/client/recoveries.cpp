@@ -39,7 +39,8 @@ std::string cause_of(const RecoverySummary& recovery, CauseAs cause) {
 
 using StepRow = std::array<std::string, 4>;
 
-// The outcome of a step is recorded without a name, as "freeze: 2 of 2 receivers are stopped (after 35 ms)".
+// The outcome of a step is recorded without a name, as "freeze: 2 of 2 receivers are stopped (after 35 ms)". Its
+// time is that of the step's beginning.
 StepRow step_row(const RecoveryDetails::Step& step) {
   std::string name = escaped(step.name);
   std::string details = escaped(step.message);
@@ -48,6 +49,7 @@ StepRow step_row(const RecoveryDetails::Step& step) {
   if (name.empty() && colon != std::string::npos && details.find(' ') == colon + 1 && details.ends_with(" ms)")) {
     name = details.substr(0, colon);
     details.erase(0, colon + 2);
+    if (const auto end = details.rfind("(after "); end != std::string::npos) details.insert(end + 1, "ended ");
   }
   if (result == "failed") result = "FAILED";
   const auto time = topology::timestamp(step.at);
@@ -79,7 +81,8 @@ std::string lines_of(const RecoverySummary& recovery, CauseAs cause) {
 
 }  // namespace
 
-std::string recovery_step_table(const std::vector<RecoveryDetails::Step>& steps) {
+std::string recovery_step_table(std::vector<RecoveryDetails::Step> steps) {
+  std::ranges::stable_sort(steps, {}, &RecoveryDetails::Step::at);  // they are recorded when they end
   std::vector<StepRow> rows;
   rows.reserve(steps.size() + 1);
   for (const auto& step : steps) rows.push_back(step_row(step));
@@ -89,7 +92,7 @@ std::string recovery_step_table(const std::vector<RecoveryDetails::Step>& steps)
     if (row[2] != "begins") ended.insert(row[1]);
   }
   std::erase_if(rows, [&](const StepRow& row) { return row[2] == "begins" && ended.contains(row[1]); });
-  rows.insert(rows.begin(), {"TIME (UTC)", "STEP", "RESULT", "DETAILS"});
+  rows.insert(rows.begin(), {"BEGUN (UTC)", "STEP", "RESULT", "DETAILS"});
   std::array<std::size_t, 3> widths{};
   for (const StepRow& row : rows) {
     for (std::size_t at = 0; at < widths.size(); ++at) widths[at] = std::max(widths[at], row[at].size());

@@ -13,6 +13,6 @@ enum class CauseAs { code, words };
 
 // Two or three lines for each recovery, in the order of the list.
 std::string recovery_lines(const std::vector<RecoverySummary>& recoveries, CauseAs cause = CauseAs::code);
-std::string recovery_step_table(const std::vector<RecoveryDetails::Step>& steps);
+std::string recovery_step_table(std::vector<RecoveryDetails::Step> steps);
 
 }  // namespace orchestrator::client

@@ -66,7 +66,10 @@ std::string write_backup(const Invocation& in) {
 std::string show_audit(const Invocation& in) {
   const auto server = in.options.instance.empty() ? "" : key_text(in.server(in.options.instance));
   const auto cluster = server.empty() ? in.options.alias : "";
-  return audit_lines(in.api.wait(in.api->audit({.cluster = cluster, .instance = server})));
+  const auto entries = in.api.wait(in.api->audit({.cluster = cluster, .instance = server}));
+  if (entries.empty() && in.warn)
+    in.warn("there are no audit entries; a node keeps them only if AuditToBackendDB is true");
+  return audit_lines(entries);
 }
 
 std::string show_recoveries(const Invocation& in) {
