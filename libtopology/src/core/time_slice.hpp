@@ -35,7 +35,7 @@ class TimeSlice {
  private:
   using Clock = std::chrono::steady_clock;
   static constexpr std::chrono::microseconds shortest{500};
-  static constexpr std::chrono::milliseconds longest{5};
+  static constexpr std::chrono::milliseconds longest{20};
 
   // A coroutine may resume on another thread, and must not keep this address.
   [[gnu::noinline]] static Clock::time_point& end() {

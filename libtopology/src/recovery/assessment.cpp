@@ -64,16 +64,22 @@ std::vector<InstanceKey> promoted_elsewhere(const Topology& topology, const Inst
 }
 
 std::vector<InstanceKey> namesakes_of(const Topology& topology, const ServerState& master) {
-  std::vector<InstanceKey> found;
   const auto index = topology.find(master.key);
-  for (const auto& cluster : index ? topology.clusters() : std::span<const Cluster>()) {
-    const auto& own = topology.cluster_of(topology.node(*index));
+  if (!index) {
+    return {};
+  }
+  const auto& own = topology.cluster_of(topology.node(*index));
+  const auto& uuid = master.server_uuid;
+  std::vector<InstanceKey> found;
+  if (own.claimed_alias.empty() && uuid.empty()) {
+    return found;
+  }
+  for (const auto& cluster : topology.clusters()) {
     const auto writer = topology.writable_master(cluster);
     if (!writer || &cluster == &own) {
       continue;
     }
     const auto& node = topology.node(*writer);
-    const auto& uuid = master.server_uuid;
     if ((!own.claimed_alias.empty() && own.claimed_alias == cluster.alias) ||
         (!uuid.empty() && node.instance()->executed_gtid_set.contains(uuid))) {
       found.push_back(node.key());
