@@ -40,7 +40,7 @@ std::vector<e2e::ClusterPlan> plans() {
 }
 
 e2e::Settings settings() {
-  auto all = wait_durability();
+  auto all = recommended_settings();
   all.insert({{"AutoRejoinDeposedMaster", "true"}, {"RecoveryPeriodBlockSeconds", "1"}});
   return all;
 }
