@@ -22,7 +22,7 @@ struct SwitchRecoveries {
 };
 
 // Answers the id; unchanged, with the id of the active one, while the same instance has an active detection of the same
-// actionability.
+// actionability. A store that lists detections adds an inactive one if the instance has been reachable in between.
 struct RegisterDetection {
   Detection detection{};  // without id; becomes active
 };

@@ -1,19 +1,15 @@
-// Caches the settings of the servers, and evaluates the latest topology with them.
+// Evaluates the latest topology with the cached settings of the servers.
 #include "supervisor/health/readiness_service.hpp"
 
 #include <algorithm>
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <iterator>
-#include <map>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include "core/error_numbers.hpp"
-#include "core/server_start.hpp"
+#include "core/pause.hpp"
 #include "core/time_slice.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -23,7 +19,7 @@
 #include "policy/readiness_pending.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/health/predictions.hpp"
-#include "supervisor/health/server_settings.hpp"
+#include "supervisor/health/settings_cache.hpp"
 #include "supervisor/state/record_keeper.hpp"
 #include "supervisor/state/restart_guard.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -39,15 +35,7 @@ namespace {
 constexpr std::chrono::seconds readiness_interval{1};
 constexpr std::chrono::minutes check_interval{10};
 constexpr std::chrono::seconds retry_interval{30};
-constexpr std::chrono::seconds lock_check_interval{10};
-constexpr auto token = asio::as_tuple(asio::use_awaitable);
-
-bool may_be_locked(const Topology& topology, const InstanceKey& server) {
-  const auto index = topology.find(server);
-  const auto* const instance = index ? topology.node(*index).instance() : nullptr;
-  const auto* const channel = instance == nullptr ? nullptr : instance->primary_channel();
-  return channel != nullptr && instance->lag > channel->sql_delay + lock_check_interval;
-}
+constexpr std::chrono::seconds guard_interval{10};
 
 bool is_listed(const Cluster& cluster, const FleetView& view) {
   return !is_left_behind(cluster, view) && !is_remnant(cluster, view);
@@ -80,7 +68,10 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
         blockers_(std::move(blockers)),
         predictions_(context_.monitor.detector()),
         timer_(context.executor),
-        turn_(context.executor, steady_clock::time_point::max()) {}
+        cache_(context, [this](const InstanceKey& server) {
+          checked_.erase(server);
+          last_topology_.reset();
+        }) {}
 
   void start() {
     context_.tasks.spawn_loop("readiness check", [self = shared_from_this()] { return run(self); });
@@ -92,7 +83,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   void reconfigure(const SupervisorPolicy& policy) {
     policy_ = std::make_shared<const SupervisorPolicy>(policy);
     predictions_.forget();
-    settings_.clear();  // it may be another account
+    cache_.keep_only({});  // it may be another account
     checked_.clear();
     last_topology_.reset();
   }
@@ -103,18 +94,6 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<std::vector<WhatIf>> what_if(std::shared_ptr<Impl> self, std::set<InstanceKey> dead);
 
  private:
-  // Only the holder of the turn reads the servers.
-  struct Turn {
-    explicit Turn(Impl& of) : impl(of) { impl.is_asking_ = true; }
-    Turn(const Turn&) = delete;
-    Turn& operator=(const Turn&) = delete;
-    ~Turn() {
-      impl.is_asking_ = false;
-      impl.turn_.cancel();  // all: the next in line may have been given up
-    }
-    Impl& impl;
-  };
-
   // The facts of one answer, with what they refer to.
   struct Facts {
     Facts(FleetView fleet, std::shared_ptr<const SupervisorPolicy> current)
@@ -132,16 +111,10 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   static asio::awaitable<void> run(std::shared_ptr<Impl> self);
   static asio::awaitable<void> check(std::shared_ptr<Impl> self, Settings settings);
   [[nodiscard]] ClusterSelection recovered_clusters() const;
-  void update_logins();
-  void forget_settings(const InstanceKey& server);
-  void forget_restarted_servers(const Topology& topology);
   asio::awaitable<void> guard();
   [[nodiscard]] std::optional<Settings> due_check();
-  // Settings that are there are not read again unless they must be fresh.
-  [[nodiscard]] std::vector<InstanceKey> servers_to_read(const ClusterSelection& selection, Settings settings) const;
   [[nodiscard]] asio::awaitable<Result<void>> read_decisions(Facts& facts) const;
   asio::awaitable<void> ask_servers(const ClusterSelection& selection, Settings settings);
-  [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
   asio::awaitable<Result<void>> gather(const ClusterSelection& selection, Settings settings, Facts& facts);
   [[nodiscard]] asio::awaitable<std::vector<ClusterReadiness>> judge(const ClusterSelection& selection,
                                                                      Facts& facts) const;
@@ -153,12 +126,7 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
   SupervisorBlockers blockers_;
   Predictions predictions_;
   asio::steady_timer timer_;
-  asio::steady_timer turn_;  // waited on for the turn to ask
-  bool is_asking_ = false;
-  SettingsByServer settings_;
-  std::map<InstanceKey, steady_clock::time_point> read_at_;
-  std::map<InstanceKey, std::chrono::sys_seconds> processes_;  // the start of each server, as its last probe showed it
-  std::optional<ServerIdentity> state_server_;
+  SettingsCache cache_;
   std::set<InstanceKey> checked_;       // servers that the last check was about
   std::vector<InstanceKey> unchecked_;  // those that were new in the previous round
   steady_clock::time_point next_check_ = steady_clock::time_point::max();
@@ -174,8 +142,8 @@ class ReadinessService::Impl : public std::enable_shared_from_this<Impl> {
 
 asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
   while (!self->stopped_) {
-    self->update_logins();
-    self->forget_restarted_servers(*self->context_.discovery.topology());
+    self->context_.monitor.try_logins();
+    self->cache_.forget_changed_servers();
     if (const auto reason = self->due_check()) {
       const auto settings = *reason;
       co_await check(self, settings);
@@ -187,7 +155,7 @@ asio::awaitable<void> ReadinessService::Impl::run(std::shared_ptr<Impl> self) {
       co_return;
     }
     self->timer_.expires_after(readiness_interval);
-    [[maybe_unused]] const auto [code] = co_await self->timer_.async_wait(token);
+    co_await wait_on(self->timer_);
   }
 }
 
@@ -197,41 +165,11 @@ asio::awaitable<void> ReadinessService::Impl::guard() {
   if (!context_.activities.is_history_loaded || (steady_clock::now() < next_guard_ && records == guarded_records_)) {
     co_return;
   }
-  next_guard_ = steady_clock::now() + lock_check_interval;
+  next_guard_ = steady_clock::now() + guard_interval;
   guarded_records_ = records;
-  const auto changed = co_await guard_restarts(context_, settings_, state_server_);
+  const auto changed = co_await guard_restarts(context_, cache_.settings(), cache_.state_server());
   for (const auto& server : changed) {
-    forget_settings(server);
-  }
-}
-
-void ReadinessService::Impl::forget_settings(const InstanceKey& server) {
-  settings_.erase(server);
-  checked_.erase(server);
-  last_topology_.reset();
-}
-
-// A restart replaces every setting with that of the option file.
-void ReadinessService::Impl::forget_restarted_servers(const Topology& topology) {
-  std::erase_if(processes_, [&](const auto& each) {
-    const auto index = topology.find(each.first);
-    const auto* const probe = index ? topology.node(*index).instance() : nullptr;
-    const bool is_outdated = probe == nullptr || !is_same_start(probe->started, each.second);
-    if (is_outdated) {
-      forget_settings(each.first);
-    }
-    return is_outdated;
-  });
-}
-
-// A server is read again when it begins or ceases to refuse new logins, or its privileges change.
-void ReadinessService::Impl::update_logins() {
-  context_.monitor.try_logins();
-  for (const auto& [server, grants_hash] : context_.monitor.take_changed_logins()) {
-    const auto known = settings_.find(server);
-    if (known != settings_.end() && !(known->second && known->second->grants_hash == grants_hash)) {
-      forget_settings(server);
-    }
+    cache_.forget(server);
   }
 }
 
@@ -267,7 +205,15 @@ std::optional<Settings> ReadinessService::Impl::due_check() {
 asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, Settings settings) {
   auto selection = self->recovered_clusters();
   const auto servers = selection.servers();
-  const auto found = co_await self->ask_and_judge(std::move(selection), settings);
+  // The guard needs only the settings, and must not wait for the predictions of a large fleet.
+  co_await self->ask_servers(selection, settings);
+  if (!self->stopped_) {
+    co_await self->guard();
+  }
+  if (self->stopped_) {
+    co_return;
+  }
+  const auto found = co_await self->ask_and_judge(std::move(selection), Settings::recent);
   if (!found) {
     self->context_.log.warning({}, "cannot check whether the clusters can fail over: {}", found.error().message());
     self->next_check_ = steady_clock::now() + retry_interval;
@@ -278,37 +224,13 @@ asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, 
   }
   self->checked_ = {servers.begin(), servers.end()};
   // The settings of other servers were read for a request, and are outdated now.
-  std::erase_if(self->settings_, [&](const auto& known) { return !self->checked_.contains(known.first); });
-  std::erase_if(self->read_at_, [&](const auto& known) { return !self->checked_.contains(known.first); });
+  self->cache_.keep_only(self->checked_);
   for (const auto& line : self->log_.lines_about(*found)) {
     self->context_.log.warning({}, "{}", line);
   }
 }
 
 // ---- Asking and judging ---------------------------------------------------------------------------------------------
-
-std::vector<InstanceKey> ReadinessService::Impl::servers_to_read(const ClusterSelection& selection,
-                                                                 Settings settings) const {
-  auto servers = selection.servers();
-  for (const auto& each : context_.monitor.refused_logins()) {
-    if (each.is_silent) {
-      std::erase(servers, each.server);  // it would only delay the answer
-    }
-  }
-  if (settings == Settings::recent) {
-    std::erase_if(servers, [&](const InstanceKey& server) {
-      const auto read = read_at_.find(server);
-      const auto known = settings_.find(server);
-      if (read == read_at_.end() || known == settings_.end()) {
-        return false;
-      }
-      const auto age = steady_clock::now() - read->second;
-      return known->second ? age < lock_check_interval || !may_be_locked(*selection.topology, server)
-                           : age < retry_interval;
-    });
-  }
-  return servers;
-}
 
 asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& facts) const {
   const auto disabled = co_await context_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
@@ -339,67 +261,27 @@ asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& fact
 }
 
 asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection& selection, Settings settings) {
-  forget_restarted_servers(*context_.discovery.topology());
-  auto servers = servers_to_read(selection, settings);
-  while (is_asking_ && !servers.empty()) {
-    [[maybe_unused]] const auto [code] = co_await turn_.async_wait(token);
-    servers = servers_to_read(selection, settings);
+  if (co_await cache_.update(selection.topology, selection.servers(), settings, policy_)) {
+    next_guard_ = {};
   }
-  if (servers.empty()) {
-    co_return;
-  }
-  const Turn turn(*this);
-  if (context_.find_state_server) {
-    state_server_ = co_await context_.find_state_server();
-  }
-  const auto policy = policy_;
-  auto found = co_await read_settings(context_.tasks, *policy, std::move(servers));
-  for (auto& [server, answer] : found) {
-    if (answer && policy->observes_only) {
-      answer->may_promote = true;  // a trial needs no privileges for changes, so missing ones are only a warning
-    }
-    settings_.insert_or_assign(server, std::move(answer));
-    read_at_[server] = steady_clock::now();
-    if (const auto index = selection.topology->find(server); index && selection.topology->node(*index).instance()) {
-      processes_[server] = selection.topology->node(*index).instance()->started;
-    }
-  }
-  next_guard_ = {};
-}
-
-// The reading of a server's settings is a login too. It is the later one if it was asked for.
-std::vector<RefusedLogin> ReadinessService::Impl::refused_logins() const {
-  auto all = context_.monitor.refused_logins();
-  for (const auto& [server, answer] : settings_) {
-    if (!answer && (answer.error().code == Errc::tls_failed || is_connection_refusal(answer.error().number))) {
-      all.insert(all.begin(), {.server = server,
-                               .error = answer.error().message(),
-                               .has_held_session = context_.monitor.detector().held_session(server) != nullptr});
-    }
-  }
-  std::erase_if(all, [&](const RefusedLogin& each) {
-    const auto known = settings_.find(each.server);
-    return !each.accepts_previous && known != settings_.end() && known->second &&
-           read_at_.at(each.server) > each.tried_at;
-  });
-  return all;
 }
 
 asio::awaitable<std::vector<ClusterReadiness>> ReadinessService::Impl::judge(const ClusterSelection& selection,
                                                                              Facts& facts) const {
   auto& all = facts.all;
   facts.view = context_.view(selection.topology);
-  all.state_server = state_server_;
+  all.state_server = cache_.state_server();
   all.stores = context_.store_health();
   all.repair_points = repair_points_;
   all.has_rescue = context_.hooks.has_commands(HookMoment::rescue);
-  all.refused_logins = refused_logins();
+  all.refused_logins = cache_.refused_logins();
   all.supervisor_blockers = blockers_;
   all.last_ping = [this](const InstanceKey& master) { return context_.monitor.detector().last_seen(master); };
   all.pings = [this](const InstanceKey& master) { return context_.monitor.detector().pings(master); };
+  const auto& cached = cache_.settings();
   for (const auto* cluster : selection.clusters) {
     for (const auto member : cluster->members) {
-      if (const auto known = settings_.find(selection.topology->node(member).key()); known != settings_.end()) {
+      if (const auto known = cached.find(selection.topology->node(member).key()); known != cached.end()) {
         facts.settings.insert(*known);
       }
     }
@@ -414,7 +296,7 @@ asio::awaitable<std::vector<ClusterReadiness>> ReadinessService::Impl::judge(con
   co_return found;
 }
 
-// Nothing else may run between the last reading of settings_ and the copy that judge() makes.
+// Nothing else may run between the last reading of settings and the copy that judge() makes.
 asio::awaitable<Result<void>> ReadinessService::Impl::gather(const ClusterSelection& selection, Settings settings,
                                                              Facts& facts) {
   const auto decided = co_await read_decisions(facts);

@@ -16,8 +16,7 @@
 
 namespace topology::supervisor {
 
-// Confined to one executor, which must run one handler at a time. Servers are asked by one check after the other, so
-// that many requests open no more connections than one does.
+// Confined to one executor, which must run one handler at a time.
 class ReadinessService {
  public:
   ReadinessService(Context& context, RepairPoints repair_points, SupervisorBlockers blockers);
