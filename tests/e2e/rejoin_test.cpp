@@ -126,11 +126,14 @@ TEST_CASE("an old master is read-only within a second of its return, and rejoins
   CHECK(cluster.follows_new_master());
   CHECK(support::wait_until([&] { return contains(server.log(), name + " replicates from its cluster again"); }, 20s));
 
-  // What a person does to it from now on is nobody else's business, also after a restart of the program.
+  // From now on it is a replica like any other, also after a restart of the program.
   CHECK(server.stop() == 0);
+  const auto logged = server.log().size();
   server.start();
   cluster.old_master.execute("SET GLOBAL read_only = 0");
-  CHECK_FALSE(support::wait_until([&] { return read_only(cluster.old_master) == "1"; }, 2s));
+  CHECK(support::wait_until([&] { return read_only(cluster.old_master) == "1"; }, 20s));
+  CHECK(server.logs("it is a replica and read_only is off"));
+  CHECK_THAT(server.log().substr(logged), !Catch::Contains("old master " + name));
 }
 
 TEST_CASE("an old master with transactions of its own stays read-only, and they are listed") {
