@@ -42,8 +42,8 @@ group_checks() {
     | [.[0][0], .[][1]] | join(" ")'
 }
 
-# lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Each is compiled alone, as in a project that
-# includes the sources, so this also finds a missing include that the unity build hides.
+# lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Each is compiled alone, so this also
+# finds a missing include that the unity build hides.
 lint_tidy() {
   local checks
   install_packages "${BUILD_PACKAGES[@]}" "${TIDY_PACKAGES[@]}"
