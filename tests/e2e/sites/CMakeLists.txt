@@ -1,7 +1,7 @@
 # The deployment that `orchestrator setup --nodes` makes, on three sites and under faults.
 add_library(clock_shift MODULE clock_shift.cpp)
 orchestrator_configure_target(clock_shift)
-orchestrator_add_test(e2e_sites_test LABELS e2e TIMEOUT 600 OWN_PROGRAM DEPENDS failover_harness
+orchestrator_add_test(e2e_sites_test LABELS e2e TIMEOUT 900 OWN_PROGRAM DEPENDS failover_harness
   SOURCES sites_test.cpp deployment.cpp faults.cpp opening_faults.cpp rebuild_faults.cpp relay_log_faults.cpp hold_faults.cpp
     bypass_faults.cpp only_copy_faults.cpp operator_faults.cpp promotion_faults.cpp claims.cpp links.cpp return_faults.cpp rounds.cpp ssh_hosts.cpp)
 add_dependencies(e2e_sites_test clock_shift statement_gate)

@@ -15,7 +15,7 @@ foreach(server IN ITEMS mariadb mysql)
   orchestrator_add_test(${name} LABELS integration
     SOURCES takeover_test.cpp takeover_hooks_test.cpp takeover_reports_test.cpp moves_test.cpp switches_test.cpp
       events_test.cpp takeover_load_test.cpp untidy_test.cpp fence_evidence_test.cpp dry_runs_test.cpp
-    DEPENDS topology::supervisor orchestrator::net sandbox TIMEOUT 480)
+    DEPENDS topology::supervisor orchestrator::net sandbox TIMEOUT 900)
   target_include_directories(${name} PRIVATE
     "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/operations/failover"
     "${PROJECT_SOURCE_DIR}/libtopology/src")

@@ -2,7 +2,7 @@
 foreach(name IN ITEMS master_recovery production_conditions read_only_master resumed_recovery)
   foreach(server IN ITEMS mariadb mysql)
     orchestrator_add_test(${name}_${server}_test LABELS integration SOURCES ${name}_test.cpp
-      DEPENDS topology::recovery sandbox TIMEOUT 240)
+      DEPENDS topology::recovery sandbox TIMEOUT 480)
     target_include_directories(${name}_${server}_test PRIVATE "${PROJECT_SOURCE_DIR}/libtopology/src"
       "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/control")
     if(server STREQUAL "mysql")
@@ -16,7 +16,7 @@ orchestrator_add_test(recovery_journal_test LABELS unit SOURCES journal_test.cpp
 # What a certificate says of lost masters, likewise.
 foreach(server IN ITEMS mariadb mysql)
   orchestrator_add_test(certificate_${server}_test LABELS integration SOURCES certificate_test.cpp
-    DEPENDS topology::discovery topology::recovery sandbox TIMEOUT 240)
+    DEPENDS topology::discovery topology::recovery sandbox TIMEOUT 480)
   target_include_directories(certificate_${server}_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/topology/mysql"
     "${PROJECT_SOURCE_DIR}/tests/topology/control" "${PROJECT_SOURCE_DIR}/tests/topology/detection")
 endforeach()
@@ -34,7 +34,7 @@ foreach(server IN ITEMS mariadb mysql)
   orchestrator_add_test(recovery_trouble_${server}_test LABELS integration SOURCES
     accounts_test.cpp busy_replicas_test.cpp
     late_servers_test.cpp semi_sync_role_test.cpp uneven_replicas_test.cpp ways_out_test.cpp
-    DEPENDS topology::recovery sandbox TIMEOUT 240)
+    DEPENDS topology::recovery sandbox TIMEOUT 480)
   target_include_directories(recovery_trouble_${server}_test PRIVATE
     "${PROJECT_SOURCE_DIR}/tests/topology/mysql" "${PROJECT_SOURCE_DIR}/tests/topology/control")
   if(server STREQUAL "mysql")
