@@ -11,6 +11,8 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include "core/error_numbers.hpp"
@@ -71,6 +73,13 @@ void discard_undelivered(int socket) noexcept {
     const linger at_once{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
   }
+}
+
+// Clears the error; see SO_ERROR in socket(7).
+int take_socket_error(int socket) noexcept {
+  int error = 0;
+  socklen_t size = sizeof error;
+  return ::getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : 0;
 }
 
 Deadline later(Deadline deadline, Deadline::duration time) noexcept {
@@ -163,9 +172,20 @@ asio::awaitable<Result<void>> Session::Connection::connect_to(std::string host, 
   }
   const WaitFor wait = *started;
   handshake_blocks_ = client_->connect_may_block(tls);
+  // The library drops the cause of a TCP handshake that fails late (tried on Connector/C 3.3.20), and finding it out
+  // would cost the failure detector another round trip. Only a name may have further addresses for the library to try.
+  awaits_tcp_handshake_ = wait.write && options_.tls.mode != TlsMode::verify_identity;
   const auto ended = co_await drive(wait, deadline);
-  handshake_blocks_ = false;
+  handshake_blocks_ = awaits_tcp_handshake_ = false;
   end_operation();
+  if (ended == Ended::not_connected) {
+    connect_errno_ = server_errno::client_cannot_connect;
+    const auto cause = describe_error(connect_errno_, std::generic_category().message(socket_errno_));
+    co_return Error{.code = make_error_code(Errc::connection_failed),
+                    .context = options_.server.to_string() + ": " + cause,
+                    .number = connect_errno_,
+                    .is_port_closed = socket_errno_ == ECONNREFUSED};
+  }
   if (ended != Ended::by_itself) {
     co_return lost(ended);
   }
@@ -356,6 +376,12 @@ asio::awaitable<Ended> Session::Connection::drive(WaitFor wait, Deadline deadlin
     co_await descriptor_.async_wait(direction, token);
     if (expired_ || error == asio::error::operation_aborted || !client_) {
       co_return expired_ ? Ended::timed_out : Ended::canceled;
+    }
+    if (std::exchange(awaits_tcp_handshake_, false)) {
+      socket_errno_ = take_socket_error(client_->socket());
+      if (socket_errno_ != 0) {
+        co_return Ended::not_connected;
+      }
     }
     measure_round_trip();
     const WaitFor ready{!wait.write, wait.write};

@@ -18,7 +18,7 @@
 namespace topology::mysql {
 
 // How an operation of the client library ended: itself (well or not), or by us.
-enum class Ended { by_itself, timed_out, canceled, too_large };
+enum class Ended { by_itself, timed_out, canceled, too_large, not_connected };
 
 // Shared by the session and by the handlers it has in the event loop.
 class Session::Connection : public std::enable_shared_from_this<Session::Connection> {
@@ -89,12 +89,14 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   std::chrono::milliseconds liveness_interval_{0};
   std::chrono::microseconds round_trip_{0};
   unsigned connect_errno_ = 0;
+  int socket_errno_ = 0;                // why the TCP handshake has failed
   std::uint64_t operation_number_ = 0;  // tells an outdated timer's handler from the current one's
   std::uint64_t answer_begins_at_ = 0;  // see received_bytes()
   std::size_t waits_ = 0;               // for the socket, in the operation under way
   AnswerPace pace_;
   // While the library's handshake may wait for the server, its calls run on another thread.
   bool handshake_blocks_ = false;
+  bool awaits_tcp_handshake_ = false;
   bool uses_old_address_ = false;
   bool timer_armed_ = false;
   bool expired_ = false;

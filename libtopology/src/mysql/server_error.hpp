@@ -39,6 +39,7 @@ inline constexpr unsigned account_locked_mysql = 3118;
 inline constexpr unsigned secure_transport_required = 3159;  // MySQL; MariaDB says access_denied
 inline constexpr unsigned idle_disconnect = 4031;            // MySQL
 inline constexpr unsigned account_locked_mariadb = 4151;
+inline constexpr unsigned client_cannot_connect = 2002;
 inline constexpr unsigned client_unknown_host = 2005;
 inline constexpr unsigned client_server_gone = 2006;
 inline constexpr unsigned client_tls = 2026;

@@ -35,4 +35,11 @@ TEST_CASE("round trips do not count against a deadline, and silence does") {
   topology.master().thaw();
   REQUIRE_FALSE(answer);
   CHECK(answer.error().code == topology::Errc::timeout);
+
+  // The refusal arrives after the call that connects has returned.
+  topology.master().kill();
+  const auto refused = loop.run(topology::mysql::Session::connect(loop.executor(), options, test::in(3 * round_trip)));
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().code == topology::Errc::connection_failed);
+  CHECK(refused.error().is_port_closed);
 }
