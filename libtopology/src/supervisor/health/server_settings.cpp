@@ -27,7 +27,10 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr std::size_t servers_at_once = 8;
+// A reading has many round trips, and each waits for a round of the event loop, which grows with the fleet.
+std::size_t servers_at_once(std::size_t servers) {
+  return std::min(servers, 8 + servers / 100);
+}
 
 // The workers share this with their caller, which may be canceled before they end.
 struct Round {
@@ -148,7 +151,7 @@ asio::awaitable<void> work(std::shared_ptr<Round> round) {
 asio::awaitable<SettingsByServer> read_settings(net::Tasks tasks, const SupervisorPolicy& policy,
                                                 std::vector<InstanceKey> servers) {
   const auto round = std::make_shared<Round>(tasks.executor(), policy, std::move(servers));
-  round->workers = std::min(servers_at_once, round->servers.size());
+  round->workers = servers_at_once(round->servers.size());
   const auto left = [round] {
     if (--round->workers == 0) {
       round->ended.cancel();

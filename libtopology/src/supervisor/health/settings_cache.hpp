@@ -17,7 +17,8 @@
 
 namespace topology::supervisor {
 
-// One caller at a time reads the servers, so that many requests open no more connections than one does.
+// Confined to the supervisor's executor. One caller at a time reads the servers, so that many requests open no more
+// connections than one does.
 class SettingsCache {
  public:
   using OnForget = std::function<void(const InstanceKey&)>;
