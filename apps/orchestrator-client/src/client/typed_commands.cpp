@@ -68,7 +68,7 @@ std::string show_audit(const Invocation& in) {
   const auto cluster = server.empty() ? in.options.alias : "";
   const auto entries = in.api.wait(in.api->audit({.cluster = cluster, .instance = server}));
   if (entries.empty() && in.warn)
-    in.warn("there are no audit entries; a node keeps them only if AuditToBackendDB is true");
+    in.warn("no audit entry was found; a node keeps entries only if AuditToBackendDB is true");
   return audit_lines(entries);
 }
 
