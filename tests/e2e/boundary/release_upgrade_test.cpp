@@ -179,7 +179,7 @@ TEST_CASE("A standby fails over at each step of its upgrade, and then takes over
   writer = &successor;
   check_follows(east, successor);
   client.stop();
-  CHECK(std::stoull(successor.query("SELECT COUNT(*) FROM app.written").scalar()) >= client.acknowledged().size());
+  CHECK(e2e::has_rows_of(client, successor));
   CHECK(support::wait_until([&] { return rows_of(east[0]) == rows_of(successor); }, patience));
 }
 

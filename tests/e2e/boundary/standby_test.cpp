@@ -151,8 +151,7 @@ struct TwoSites {
   void check_no_row_is_lost() {
     REQUIRE(client->makes_progress(5, patience));
     client->stop();
-    CHECK(std::stoull(east.servers[0].query("SELECT COUNT(*) FROM app.written").scalar()) >=
-          client->acknowledged().size());
+    CHECK(e2e::has_rows_of(*client, east.servers[0]));
     for (std::size_t number = 0; number < west.servers.size(); ++number) {
       CHECK(support::wait_until([&] { return rows_of(west.servers[number]) == rows_of(east.servers[0]); }, patience));
     }

@@ -31,6 +31,15 @@ inline std::string one_command(const std::string& command) {
   return "[" + e2e::quoted(command) + "]";
 }
 
+// Whether the server has every row that the client was told was written.
+[[nodiscard]] inline bool has_rows_of(const Client& client, sandbox::Server& server) {
+  std::string rows = "0";
+  const auto acknowledged = client.acknowledged();
+  for (const auto& each : acknowledged) rows += "," + std::to_string(each.number);
+  return server.query("SELECT COUNT(*) FROM app.written WHERE number IN (" + rows + ")").scalar() ==
+         std::to_string(acknowledged.size());
+}
+
 struct WatchedCluster {
   explicit WatchedCluster(const ClusterPlan& plan = {}, Network::Use use = Network::Use::loopback)
       : network(plan.servers, use), servers(network, available(plan)) {}
@@ -89,13 +98,8 @@ struct WatchedCluster {
     return writable.front();
   }
 
-  // Whether the server has every row that the client was told was written.
   [[nodiscard]] bool has_rows_of(const Client& client, std::size_t number) {
-    std::string rows = "0";
-    const auto acknowledged = client.acknowledged();
-    for (const auto& each : acknowledged) rows += "," + std::to_string(each.number);
-    return servers[number].query("SELECT COUNT(*) FROM app.written WHERE number IN (" + rows + ")").scalar() ==
-           std::to_string(acknowledged.size());
+    return e2e::has_rows_of(client, servers[number]);
   }
 
   sandbox::TemporaryDirectory directory;

@@ -93,8 +93,8 @@ TEST_CASE("FAILOVER yes and no are both true, whichever link is broken", "[.][cl
 }
 
 TEST_CASE("A group of an earlier release fails over without loss at each step of its upgrade", "[.][upgrade]") {
-  const auto earlier = variable("EARLIER_PROGRAM", "");
-  INFO("EARLIER_PROGRAM must name the orchestrator program of release 0.7");
+  const auto earlier = variable("ORCHESTRATOR_TEST_RELEASE", "");
+  INFO("ORCHESTRATOR_TEST_RELEASE must name the orchestrator program of release 0.7");
   REQUIRE(std::filesystem::is_regular_file(earlier));
   const auto upgrade = [](Rounds& rounds, Deployment& sites) {
     // As the upgrade notes say. Without it, MySQL servers are no longer rebuilt.
