@@ -24,11 +24,16 @@ constexpr std::size_t sample_count = 10;
 struct Usage {
   double megabytes = 0;
   double descriptors = 0;
+  bool has_snapshot = false;
 };
 
-Usage usage_of(pid_t process) {
+Usage usage_of(pid_t process, const std::filesystem::path& raft_directory) {
   const std::filesystem::directory_iterator descriptors(fmt::format("/proc/{}/fd", process));
-  return {bench::resident_megabytes(process), static_cast<double>(std::ranges::distance(descriptors))};
+  const auto is_snapshot = [](const auto& entry) { return entry.path().extension() == ".data"; };
+  return {
+      .megabytes = bench::resident_megabytes(process),
+      .descriptors = static_cast<double>(std::ranges::distance(descriptors)),
+      .has_snapshot = std::ranges::any_of(std::filesystem::recursive_directory_iterator(raft_directory), is_snapshot)};
 }
 
 std::vector<e2e::ClusterPlan> plans() {
@@ -86,7 +91,9 @@ class Rounds {
     return masters;
   }
 
-  [[nodiscard]] Usage usage_of_node(std::size_t number) { return usage_of(installation_.group[number].pid()); }
+  [[nodiscard]] Usage usage_of_node(std::size_t number) {
+    return usage_of(installation_.group[number].pid(), installation_.group.raft_directory(number));
+  }
 
  private:
   e2e::RunningServer& leader() { return installation_.group[installation_.group.leader()]; }
@@ -109,6 +116,14 @@ double growth_of(std::span<const Usage> samples, double Usage::* figure) {
   return peak(samples.last(samples.size() / 2)) - peak(samples.first(samples.size() / 2));
 }
 
+// The first Raft snapshot starts a thread and loads code, which stay. Later snapshots count as growth.
+double memory_growth_of(std::span<const Usage> samples) {
+  const auto first = std::ranges::find_if(samples, &Usage::has_snapshot);
+  const bool is_in_second_half = first != samples.end() && first - samples.begin() >= std::ssize(samples) / 2;
+  return growth_of(samples, &Usage::megabytes) -
+         (is_in_second_half ? first->megabytes - std::prev(first)->megabytes : 0);
+}
+
 bool levels_off(const std::string& kind, std::size_t count) {
   constexpr Usage tolerated{.megabytes = 2, .descriptors = 10};
   const auto rounds_per_sample = std::max(1UZ, count / cluster_count / sample_count);
@@ -127,7 +142,7 @@ bool levels_off(const std::string& kind, std::size_t count) {
     fmt::print("\n");
   }
   return std::ranges::all_of(samples, [&](const auto& of_node) {
-    return growth_of(of_node, &Usage::megabytes) <= tolerated.megabytes &&
+    return memory_growth_of(of_node) <= tolerated.megabytes &&
            growth_of(of_node, &Usage::descriptors) <= tolerated.descriptors;
   });
 }
