@@ -15,7 +15,7 @@ class DrainPlanner {
   DrainPlanner(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view)
       : cluster_(cluster), leaving_(leaving), view_(view), topology_(*view.topology) {}
 
-  DrainPlan run(DurabilityRules rules) && {
+  DrainPlan run(FewerReplicas fewer) && {
     find_master();
     for (const auto index : cluster_.members) {
       add_member(topology_.node(index));
@@ -36,7 +36,7 @@ class DrainPlanner {
           {Refusal::precondition,
            format("{} is the master, and no replica that stays could take its place", master_->key())});
     } else {
-      add_semi_sync(rules);
+      add_semi_sync(fewer);
     }
     return std::move(plan_);
   }
@@ -91,7 +91,7 @@ class DrainPlanner {
   }
 
   // The successor of a master that leaves is taken to be one of its semi-sync replicas.
-  void add_semi_sync(DurabilityRules rules) {
+  void add_semi_sync(FewerReplicas fewer) {
     const auto& role = master_->instance()->semi_sync;
     const auto left = semi_sync_replicas_ - (leaves(*master_) && semi_sync_replicas_ > 0 ? 1 : 0);
     plan_.wait_count = role.master_enabled ? std::max(1U, role.master_wait_for_replica_count) : 0;
@@ -99,10 +99,10 @@ class DrainPlanner {
         safety::still_commits(observed_state(*master_->instance()), left).empty()) {
       return;
     }
-    if (rules.accepts_loss() || !waits_indefinitely(role)) {
+    if (fewer == FewerReplicas::accepted || !waits_indefinitely(role)) {
       plan_.lower_wait_count = left;
     }
-    if (!rules.accepts_loss()) {
+    if (fewer == FewerReplicas::refused) {
       plan_.objections.push_back(
           {Refusal::semi_sync, format("the master {} waits for {} semi-sync replica(s), and {} would remain; undrain "
                                       "another replica first, or use enable-semi-sync-replica",
@@ -123,8 +123,8 @@ class DrainPlanner {
 }  // namespace
 
 DrainPlan plan_drain(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view,
-                     DurabilityRules rules) {
-  return DrainPlanner(cluster, leaving, view).run(rules);
+                     FewerReplicas fewer) {
+  return DrainPlanner(cluster, leaving, view).run(fewer);
 }
 
 }  // namespace topology::supervisor

@@ -18,8 +18,11 @@ struct DrainPlan {
   safety::Objections objections{};                           // whole sentences
 };
 
+// Whether the cluster's settings let its master commit with fewer semi-sync replicas than it waits for.
+enum class FewerReplicas { refused, accepted };
+
 // Pure.
 [[nodiscard]] DrainPlan plan_drain(const Cluster& cluster, const std::set<InstanceKey>& leaving, const FleetView& view,
-                                   DurabilityRules rules);
+                                   FewerReplicas fewer);
 
 }  // namespace topology::supervisor

@@ -68,6 +68,33 @@ TEST_CASE("Every MySQL server is restarted in turn under writes", "[.][mysql]") 
   check_rolling_restart(sandbox::Flavour::mysql);
 }
 
+TEST_CASE("Both servers of a pair that may write alone are restarted without waiting for WriteAloneAfterSeconds") {
+  e2e::WatchedCluster cluster({.servers = 2, .semi_sync = sandbox::SemiSync::on});
+  const auto published = (cluster.directory.path() / "master").string();
+  cluster.start({{"Clusters", R"([{"Match": "*", "Durability": "wait", "WriteAloneAfterSeconds": 600}])"},
+                 {"PublishMasterProcesses", e2e::one_command("printf %s:%s {masterHost} {masterPort} >" + published)}});
+  cluster.servers[0].execute("SET GLOBAL rpl_semi_sync_master_timeout = 4294967295");
+  e2e::Client client([&] { return e2e::file_text(published); });
+  for (const std::size_t number : {1U, 0U}) {
+    const auto name = cluster.servers[number].endpoint();
+    REQUIRE(cluster.shows({"failover-readiness", "shop"}, 0, "while semi-sync holds"));
+    const auto drained = cluster.node.client({"drain", name});
+    INFO(drained.output << drained.errors);
+    REQUIRE(drained.exit_status == 0);
+    CHECK_THAT(drained.output + drained.errors, Contains("semi-sync is lowered until undrain"));
+    CHECK_FALSE(cluster.servers.waits_for_replicas(1 - number));
+    cluster.servers[number].stop();
+    REQUIRE(client.makes_progress(5, patience));
+
+    cluster.servers.set_role_at_start(number, e2e::DatabaseCluster::Role::replica);
+    cluster.servers.start(number);
+    CHECK(cluster.node.answer({"undrain", name}) == name + " is in service\n");
+    CHECK(cluster.servers.waits_for_replicas(1 - number));
+  }
+  client.stop();
+  CHECK(cluster.has_rows_of(client, 1));
+}
+
 TEST_CASE("A drained replica that has missed a failover is undrained below the new master") {
   e2e::WatchedCluster cluster({.servers = 3});
   const auto name = [&](std::size_t number) { return cluster.servers[number].endpoint(); };

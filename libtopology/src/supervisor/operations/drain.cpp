@@ -5,6 +5,7 @@
 
 #include "policy/absent_members.hpp"
 #include "policy/drain_plan.hpp"
+#include "policy/intent.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "policy/stream_replica.hpp"
@@ -132,6 +133,14 @@ class ClusterDrain {
     return {};
   }
 
+  // A master that may write alone would otherwise stop its commits for WriteAloneAfterSeconds first.
+  [[nodiscard]] FewerReplicas fewer_replicas_in(const Cluster& cluster) const {
+    const auto& policy = run_.drains.context.policy;
+    const bool is_accepted = rules_of(policy.durability(cluster)).accepts_loss() ||
+                             intent_of(cluster, run_.view, policy).write_alone_after > 0s;
+    return is_accepted ? FewerReplicas::accepted : FewerReplicas::refused;
+  }
+
   Done read() {
     co_await run_.probe(members_);
     const auto is_unknown = [this](const InstanceKey& key) { return run_.find(key) == nullptr; };
@@ -141,7 +150,7 @@ class ClusterDrain {
     const auto& cluster = run_.view.topology->cluster_of(*run_.find(*leaving_.begin()));
     plan_ = retires() && is_remnant(cluster, run_.view)
                 ? DrainPlan()
-                : plan_drain(cluster, leaving_, run_.view, rules_of(run_.drains.context.policy.durability(cluster)));
+                : plan_drain(cluster, leaving_, run_.view, fewer_replicas_in(cluster));
     co_return retires() && !plan_.candidates.empty() ? refusal("{} has become the master", *plan_.master)
                                                      : Result<void>();
   }

@@ -156,7 +156,7 @@ class ServerRetirement {
   [[nodiscard]] Result<void> check_replicas() const {
     const auto& topology = *run_.view.topology;
     const std::set<InstanceKey> leaving(run_.report.servers.begin(), run_.report.servers.end());
-    const auto moves = plan_drain(topology.cluster_of(server()), leaving, run_.view, DurabilityRules()).moves;
+    const auto moves = plan_drain(topology.cluster_of(server()), leaving, run_.view, FewerReplicas::refused).moves;
     for (const auto index : replicas_on_any_channel(server())) {
       const auto& replica = topology.node(index).key();
       if (!leaving.contains(replica) &&
