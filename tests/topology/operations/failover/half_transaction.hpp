@@ -22,10 +22,14 @@ inline void send_half_a_transaction(sandbox::Server& master, const std::vector<s
                                     Compression compression = Compression::off) {
   using namespace std::chrono_literals;
   master.execute("CREATE TABLE app.big (id INT PRIMARY KEY, data BLOB)");
-  const auto has_table = [](sandbox::Server* replica) {
-    return !replica->query("SHOW TABLES IN app LIKE 'big'").empty();
+  // A parallel applier updates its position only now and then, and not within a transaction.
+  const auto is_at_end = [](sandbox::Server* replica) {
+    if (replica->query("SHOW TABLES IN app LIKE 'big'").empty()) return false;
+    const auto status = sandbox::replication_status(*replica);
+    const std::string word = replica->flavour() == sandbox::Flavour::mysql ? "Source" : "Master";
+    return status.text("Exec_" + word + "_Log_Pos") == status.text("Read_" + word + "_Log_Pos");
   };
-  REQUIRE(support::wait_until([&] { return std::ranges::all_of(replicas, has_table); }, 20s));
+  REQUIRE(support::wait_until([&] { return std::ranges::all_of(replicas, is_at_end); }, 20s));
   auto client = master.connect(sandbox::root_account());
   std::string value = "REPEAT('x', 60000)";
   if (compression == Compression::on) {
