@@ -22,17 +22,17 @@ add_license() {
 # bundle_libraries TREE
 bundle_libraries() {
   local tree=$1 system loader file package
-  local -a programs=("$tree"/bin/orchestrator{,-client}) libraries
+  local -a programs=("$tree"/bin/orchestrator{,-client}) libraries packaged
   system=/usr/lib/$(dpkg-architecture --query DEB_HOST_MULTIARCH)
   loader=$(patchelf --print-interpreter "${programs[0]}")
   mapfile -t libraries < <(ldd "${programs[@]}" "$system"/libmariadb3/plugin/*.so | awk '$2 == "=>" { print $3 }' | sort -u)
   install -D -t "$tree/lib" "$loader" "${libraries[@]}"
   install -D -t "$tree/lib/plugin" "$system"/libmariadb3/plugin/*.so
-  # SQLiteCpp is linked statically.
-  for package in libsqlitecpp-dev $(dpkg-query --search "${libraries[@]/#/*}" 2>/dev/null | cut -d : -f 1 | sort -u); do
+  # The runtime libraries are those of the compiler, which may belong to no package. SQLiteCpp is linked statically.
+  mapfile -t packaged < <(printf '*%s\n' "${libraries[@]}" | grep -vE '/lib(stdc[+][+]|gcc_s)[.]so')
+  for package in libsqlitecpp-dev $(dpkg-query --search "${packaged[@]}" | cut -d : -f 1 | sort -u); do
     add_license "$tree" "$package"
   done
-  # The runtime libraries are those of the compiler, which may belong to no package.
   install -m 644 /usr/share/doc/libstdc++6/copyright "$tree/share/licenses/gcc"
   printf 'libstdc++, libgcc_s: GCC %s, https://gcc.gnu.org/\n' "$(g++ -dumpfullversion)" >>"$tree/share/licenses/SOURCES"
   cp -rL /usr/share/common-licenses "$tree/share/licenses/"
