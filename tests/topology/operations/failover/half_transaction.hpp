@@ -22,7 +22,7 @@ inline void send_half_a_transaction(sandbox::Server& master, const std::vector<s
                                     Compression compression = Compression::off) {
   using namespace std::chrono_literals;
   master.execute("CREATE TABLE app.big (id INT PRIMARY KEY, data BLOB)");
-  // A parallel applier updates its position only now and then, and not within a transaction.
+  // A parallel applier updates its position only at checkpoints (MySQL manual, replica_checkpoint_period).
   const auto is_at_end = [](sandbox::Server* replica) {
     if (replica->query("SHOW TABLES IN app LIKE 'big'").empty()) return false;
     const auto status = sandbox::replication_status(*replica);
