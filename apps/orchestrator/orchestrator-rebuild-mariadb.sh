@@ -154,9 +154,9 @@ host_send() {
   scratch=$(mktemp -d)
   mkfifo "$scratch/stream"
   trap 'exec 2>/dev/null; jobs -pr | xargs -r kill -KILL; rm -rf "$scratch"' EXIT
-  # Unlike the client, version 10.5 has no default user.
-  mariadb-backup "${options[@]}" "--user=$user" --backup --stream=xbstream "--target-dir=$scratch" \
-    >"$scratch/stream" 2>"$scratch/log" &
+  # Unlike the client, version 10.5 has no default user, and 11.4 and later demand TLS even of this host's own server.
+  mariadb-backup "${options[@]}" "--user=$user" --loose-skip-ssl-verify-server-cert --backup --stream=xbstream \
+    "--target-dir=$scratch" >"$scratch/stream" 2>"$scratch/log" &
   backup=$!
   relay "$total" <"$scratch/stream"
   wait "$backup" || fail "mariadb-backup has failed: $(tail -n 3 "$scratch/log")"
