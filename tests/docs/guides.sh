@@ -5,6 +5,8 @@ source_dir=$(realpath "$1") PATH=$(realpath "$2"):$PATH:/usr/sbin
 
 # All processes end with the namespaces.
 if [[ -z ${3:-} ]]; then
+  export stock_options=${XDG_CACHE_HOME:-$HOME/.cache}/orchestrator/servers/mariadb-plugins/etc/mysql/mariadb.conf.d/50-server.cnf
+  [[ -e $stock_options ]] || { echo "SKIPPED: MariaDB's option file is missing; ./dev setup --mariadb" && exit 77; }
   private=(unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc)
   "${private[@]}" ip link set lo up || { echo 'SKIPPED: a private network cannot be made here' && exit 77; }
   work=$(mktemp -d)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The hosts of the manual's examples, in private namespaces: MariaDB on db1 to db3, and nodes on orc1 to orc3.
-# shellcheck disable=SC2154 # work, the directory of the script that sources this file
+# shellcheck disable=SC2154 # work and stock_options, of the script that sources this file
 
 # await COMMAND…: repeats the command until it succeeds.
 await() {
@@ -34,29 +34,36 @@ crash() {
 }
 
 start_server() {
-  start_on "$1" mariadbd --defaults-file="$work/$1/my.cnf"
+  start_on "$1" nsenter --net=network mariadbd --defaults-file="$work/$1/my.cnf"
   await answers "$1"
 }
 
+# The nodes share the test's network. Each server has its own, because a master lists a replica by its address.
 create_hosts() {
   local number
   ip link set lo up
+  ip link add lan up type bridge
   echo '127.0.0.1 localhost' >"$work/hosts"
   for number in 1 2 3; do
-    ip address add "192.0.2.$number/32" dev lo
-    ip address add "192.0.2.1$number/32" dev lo
+    mkdir "$work/db$number"
+    touch "$work/db$number/network"
+    unshare --net="$work/db$number/network" ip link add eth0 type veth peer "to-db$number" netns $$
+    nsenter --net="$work/db$number/network" ip -batch - <<<"link set lo up
+      link set eth0 up
+      address add 192.0.2.$number/24 dev eth0"
+    ip link set "to-db$number" up master lan
+    ip address add "192.0.2.1$number/24" dev lan
     printf '%s\n' "192.0.2.$number db$number" "192.0.2.1$number orc$number" >>"$work/hosts"
   done
   mount --bind "$work/hosts" /etc/hosts
 }
 
-# create_server NUMBER
+# create_server NUMBER: with the option file of Debian's package, the places of its files, and what replication needs.
 create_server() {
   local home=$work/db$1
-  mkdir "$home"
-  printf '%s\n' '[mysqld]' "datadir=$home/data" "socket=$home/socket" "tmpdir=$home" "bind_address=192.0.2.$1" \
-    "server_id=$1" "report_host=db$1" log_bin=binlog log_slave_updates=ON relay_log_recovery=ON binlog_format=ROW \
-    skip_name_resolve innodb_buffer_pool_size=16M innodb_log_file_size=8M user=root >"$home/my.cnf"
+  cp "$stock_options" "$home/my.cnf"
+  printf '%s\n' '[mysqld]' "datadir=$home/data" "socket=$home/socket" "pid_file=$home/pid" "tmpdir=$home" user=root \
+    bind_address=0.0.0.0 "server_id=$1" log_bin=binlog >>"$home/my.cnf"
   mariadb-install-db --defaults-file="$home/my.cnf" --auth-root-authentication-method=normal --skip-test-db --force \
     >"$home/log" 2>&1
   start_server "db$1"
@@ -76,11 +83,16 @@ create_cluster() {
   done
 }
 
-# add_option_lines FILE: those that setup has printed there.
+# add_option_lines FILE: those that setup has printed there, with the restarts that it asks for.
 add_option_lines() {
   local server
   for server in db1 db2 db3; do
     sed -n "/^Add to the option file of $server:/,/^\$/s/^  //p" "$1" >>"$work/$server/my.cnf"
+    if grep -q "^Add to the option file of $server:3306 (then restart it)" "$1"; then
+      sql "$server" SHUTDOWN
+      await has_ended "$(<"$work/$server/process")"
+      start_server "$server"
+    fi
   done
 }
 
