@@ -7,7 +7,7 @@
 
 # tests/CMakeLists.txt has the same list.
 CONDA_MYSQL_VERSIONS=(5.7.20 8.0.33 8.4.2)
-ALL_SERVERS=(consul etcd haproxy mysql "${CONDA_MYSQL_VERSIONS[@]/#/mysql-}" mariadb promtool sshd)
+ALL_SERVERS=(consul etcd haproxy mysql "${CONDA_MYSQL_VERSIONS[@]/#/mysql-}" mariadb option-files promtool sshd)
 CACHE_DIR="${XDG_CACHE_HOME:-$HOME/.cache}/orchestrator"
 
 # print_deb822_source FILE CODENAME: prints "URI<tab>OPTIONS" of the first stanza that offers CODENAME's main component.
@@ -240,7 +240,13 @@ fetch_mariadb_versions() {
   fetch_server mariadb-11.8 mariadb trixie complete usr/sbin/mariadbd mariadb-server-core
 }
 
-# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|kubernetes|libmysqlclient|mariadb|promtool|sshd]…
+# The packages that have the stock option files of the unpacked servers, and the plugins and backup program of MariaDB 11.8.
+fetch_option_files() {
+  fetch_server mysql-package all sid alone etc/mysql/mysql.conf.d/mysqld.cnf mysql-server
+  fetch_server mariadb-11.8-package all trixie alone usr/bin/mariadb-backup mariadb-server mariadb-backup
+}
+
+# fetch_servers [mysql|mysql-VERSION|consul|etcd|haproxy|kubernetes|libmysqlclient|mariadb|option-files|promtool|sshd]…
 fetch_servers() {
   local which
   for which in "$@"; do
@@ -253,6 +259,7 @@ fetch_servers() {
       haproxy) fetch_haproxy ;;
       kubernetes) fetch_kubernetes ;;
       libmysqlclient) fetch_mysql_library ;;
+      option-files) fetch_option_files ;;
       promtool) fetch_promtool ;;
       sshd) fetch_sshd ;;
     esac

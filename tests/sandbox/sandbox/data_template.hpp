@@ -12,6 +12,8 @@ namespace sandbox {
 // the user's cache under a name that holds the server's version and the statements run in it. Several processes may
 // ask at once. Throws std::runtime_error with the server's last words when it cannot be made.
 [[nodiscard]] std::filesystem::path data_template(const DatabasePrograms& programs);
+// A template that has only the accounts that these statements create.
+[[nodiscard]] std::filesystem::path data_template(const DatabasePrograms& programs, const std::string& accounts);
 
 // The size of the template's redo log, as a line of an option file.
 [[nodiscard]] std::string redo_log_setting(const DatabasePrograms& programs);

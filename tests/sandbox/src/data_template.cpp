@@ -100,19 +100,19 @@ std::vector<std::string> initialise_command(const DatabasePrograms& programs, co
 }
 
 // The accounts, after what makes the system tables where that is read from files.
-void write_statements(const DatabasePrograms& programs, const fs::path& statements) {
+void write_statements(const DatabasePrograms& programs, const std::string& accounts, const fs::path& statements) {
   std::ofstream output(statements);
   if (!programs.system_tables.empty()) output << "CREATE DATABASE mysql;\nUSE mysql;\nSET @auth_root_socket=NULL;\n";
   for (const auto& file : programs.system_tables) {
     output << std::ifstream(file).rdbuf() << '\n';
   }
-  output << account_statements(programs);
+  output << accounts;
   if (!output.flush()) throw std::runtime_error("cannot write " + statements.string());
 }
 
-void initialise(const DatabasePrograms& programs, const fs::path& work) {
+void initialise(const DatabasePrograms& programs, const std::string& accounts, const fs::path& work) {
   const fs::path statements = work / "accounts.sql";
-  write_statements(programs, statements);
+  write_statements(programs, accounts, statements);
   if (!programs.system_tables.empty()) fs::create_directory(work / "data");
   const auto command = initialise_command(programs, work / "data", statements);
   run_program({.command = command, .log = work / "initialise.log", .working_directory = work, .environment = {}},
@@ -125,8 +125,8 @@ void initialise(const DatabasePrograms& programs, const fs::path& work) {
   }
 }
 
-std::string template_name(const DatabasePrograms& programs) {
-  std::string recipe = account_statements(programs);
+std::string template_name(const DatabasePrograms& programs, const std::string& accounts) {
+  std::string recipe = accounts;
   for (const auto& word : initialise_command(programs, "data", "accounts.sql")) recipe += word + "\n";
   std::ostringstream name;
   name << to_string(programs.flavour) << '-' << programs.version << '-' << std::hex << std::hash<std::string>{}(recipe);
@@ -141,8 +141,12 @@ std::string redo_log_setting(const DatabasePrograms& programs) {
 }
 
 fs::path data_template(const DatabasePrograms& programs) {
+  return data_template(programs, account_statements(programs));
+}
+
+fs::path data_template(const DatabasePrograms& programs, const std::string& accounts) {
   const fs::path templates = cache_directory() / "templates";
-  const fs::path ready = templates / template_name(programs);
+  const fs::path ready = templates / template_name(programs, accounts);
   fs::create_directories(templates);
   const Descriptor lock(templates / (".lock-" + to_string(programs.flavour)), O_RDWR | O_CREAT);
   while (flock(lock.number(), LOCK_EX) != 0) {
@@ -153,7 +157,7 @@ fs::path data_template(const DatabasePrograms& programs) {
   fs::remove_all(work);
   fs::create_directories(work);
   fs::permissions(work, fs::perms::owner_all);
-  initialise(programs, work);
+  initialise(programs, accounts, work);
   fs::rename(work, ready);
   return ready / "data";
 }
