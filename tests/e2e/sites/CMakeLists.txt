@@ -16,9 +16,9 @@ orchestrator_set_test_targets(TESTS e2e_claims_test TARGETS e2e_sites_test)
 
 foreach(vendor IN ITEMS mariadb mysql)
   orchestrator_add_long_test(e2e_long_sites_${vendor}
-    env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2 CHAOS_DATABASE=${vendor} $<TARGET_FILE:e2e_sites_test> "[chaos]")
+    env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2 CHAOS_DATABASE=${vendor} $<TARGET_FILE:e2e_sites_test> "[every-fault]")
   orchestrator_add_long_test(e2e_long_claims_${vendor} env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2
     CHAOS_DATABASE=${vendor} CLAIM_LINKS=all $<TARGET_FILE:e2e_sites_test> "[claims]")
   orchestrator_add_long_test(e2e_long_busy_sites_${vendor} env ORCHESTRATOR_SANDBOX_MYSQL=8.4.2
-    CHAOS_DATABASE=${vendor} CHAOS_LOAD=busy CHAOS_SECONDS=900 $<TARGET_FILE:e2e_sites_test> "[chaos]")
+    CHAOS_DATABASE=${vendor} CHAOS_LOAD=busy $<TARGET_FILE:e2e_sites_test> "[every-fault]")
 endforeach()

@@ -31,12 +31,10 @@ struct Scene {
 struct Fault {
   // What must hold while it lasts, if it is the only one.
   enum class Demand { nothing, writes, same_master };
-  // How it takes part in a round with two faults.
-  enum class Pairing { first, second, alone };
 
   std::string_view name;
   Demand demand;
-  Pairing pairing;
+  Load most_load;  // a backup or a long statement would rightly change the outcome of a fault that directs each step
   void (*strike)(Scene&);  // throws if it sees something wrong
 };
 

@@ -183,7 +183,7 @@ void predict_recovery_of_silent_master(Scene& scene) {
 const Sites every_node{all_sites.begin(), all_sites.end()};
 
 Fault link(std::string_view name, void (*strike)(Scene&)) {
-  return {name, Fault::Demand::nothing, Fault::Pairing::alone, strike};
+  return {name, Fault::Demand::nothing, Load::light, strike};
 }
 
 }  // namespace

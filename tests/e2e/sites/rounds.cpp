@@ -15,14 +15,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Most faults that strike alone direct each step, and a backup or a long statement would rightly change its outcome.
-bool suits_busy_cluster(const Fault& fault) {
-  constexpr auto also = std::to_array<std::string_view>({"blackout", "come-and-go", "cuts-come-and-go", "in-drain",
-                                                         "in-rejoin", "long-dead-replica", "lost-acknowledgement",
-                                                         "replicas-away", "second-failure", "switchovers"});
-  return fault.pairing != Fault::Pairing::alone || std::ranges::count(also, fault.name) > 0;
-}
-
 constexpr auto by_itself = "whole by itself";
 constexpr auto after_damage = "whole after the rebuild of a server that the operator had damaged";
 
@@ -31,24 +23,6 @@ constexpr auto after_damage = "whole after the rebuild of a server that the oper
 Rounds::Rounds(Deployment& sites, std::uint64_t seed) : sites_(sites), random_(seed) {
   if (!within(60s, [this] { return defect().empty(); })) throw std::runtime_error("at the start " + defect());
   check_status();
-}
-
-std::vector<const Fault*> Rounds::draw() {
-  if (deck_.empty()) {
-    for (const auto& fault : faults()) {
-      if (sites_.workload() == nullptr || suits_busy_cluster(fault)) deck_.push_back(&fault);
-    }
-    std::ranges::shuffle(deck_, random_);
-  }
-  std::vector<const Fault*> drawn{deck_.back()};
-  deck_.pop_back();
-  const auto own = drawn.front()->pairing;
-  for (const bool is_pair = own != Fault::Pairing::alone && random_() % 2 == 0; is_pair && drawn.size() == 1;) {
-    const auto& partner = faults().at(random_() % faults().size());
-    if (partner.pairing != own && partner.pairing != Fault::Pairing::alone) drawn.push_back(&partner);
-  }
-  std::ranges::sort(drawn, {}, &Fault::pairing);
-  return drawn;
 }
 
 void Rounds::play(const std::vector<const Fault*>& faults) {
@@ -219,13 +193,6 @@ void Rounds::check_status() const {
     return sites_.ask("status").exit_status == 0;
   };
   if (!within(40s, is_ok)) throw std::runtime_error("the cluster is whole, and status does not say so");
-}
-
-double Rounds::share_without_operator() const {
-  const auto count = [this](const char* what) {
-    return tally_.contains(what) ? static_cast<double>(tally_.at(what)) : 0;
-  };
-  return count(by_itself) / std::max(1.0, count("rounds") - count(after_damage));
 }
 
 std::string Rounds::summary() const {

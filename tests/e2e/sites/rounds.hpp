@@ -16,12 +16,9 @@ class Rounds {
  public:
   Rounds(Deployment& sites, std::uint64_t seed);
 
-  // From a shuffled deck, so that every kind comes once before any comes twice. About one in three is a pair.
-  [[nodiscard]] std::vector<const Fault*> draw();
   // Throws at the first violation.
   void play(const std::vector<const Fault*>& faults);
   [[nodiscard]] std::string summary() const;
-  [[nodiscard]] double share_without_operator() const;
 
  private:
   [[nodiscard]] std::string defect();
@@ -36,7 +33,6 @@ class Rounds {
 
   Deployment& sites_;
   std::mt19937_64 random_;
-  std::vector<const Fault*> deck_;
   std::optional<std::chrono::steady_clock::time_point> falsely_ok_since_;
   std::map<std::string, std::size_t> tally_;
 };

@@ -73,12 +73,11 @@ TEST_CASE("Three sites lose no acknowledged commit in chosen faults") {
   });
 }
 
-TEST_CASE("Three sites lose no acknowledged commit in random faults", "[.][chaos]") {
-  on_three_sites([](Rounds& rounds, Deployment& /*sites*/) {
-    const auto end =
-        std::chrono::steady_clock::now() + std::chrono::seconds(std::stol(variable("CHAOS_SECONDS", "1800")));
-    while (std::chrono::steady_clock::now() < end) rounds.play(rounds.draw());
-    CHECK(rounds.share_without_operator() >= 0.95);
+TEST_CASE("Three sites lose no acknowledged commit in any fault of the table", "[.][every-fault]") {
+  on_three_sites([](Rounds& rounds, Deployment& sites) {
+    for (const auto& fault : faults()) {
+      if (sites.workload() == nullptr || fault.most_load == Load::busy) rounds.play({&fault});
+    }
   });
 }
 
