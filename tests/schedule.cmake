@@ -8,12 +8,12 @@ set(orchestrator_waiting_tests
   "(rejoin|rewind|operations|master_recovery|read_only_master|resumed_recovery|production_conditions)_(mariadb|mysql)_test"
   "(recovery_trouble|state_trouble|certificate)_(mariadb|mysql)_test" "kvstore_(consul|etcd|zookeeper)_test"
   "e2e_(publishing|health|fencing|protection|rebuild|rewind|names|rejoin|replaced_master|kv_stores|failover_versions)_test" "reused_address_test"
-  "discovery_test" "master_event_test" "doctor_(backend_)?test" "example_.*_test"
+  "deployment_test" "discovery_test" "master_event_test" "doctor_(backend_)?test" "example_.*_test"
   "e2e_(server_client|attributes|identity|tls_reload|backend_tls|consul|failover_by_hand|operators|readiness)_test"
   "e2e_(ed25519|mariadb_versions|mixed_versions|access_token|awkward_values|existing_setups)_test.*")
 
 # These start first, so that none of them runs alone at the end. The others are ordered by their timeouts.
-set(orchestrator_longest_tests "web_.*_test" "e2e_(sites|failover_chaos|leader_dies|group_nemesis)_test" "consumer_.*")
+set(orchestrator_longest_tests "web_.*_test" "deployment_test" "docs_guides" "e2e_(sites|failover_chaos|leader_dies|group_nemesis)_test" "consumer_.*")
 
 function(orchestrator_schedule_tests)
   get_directory_property(tests TESTS)

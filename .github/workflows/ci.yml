@@ -1,4 +1,4 @@
-# Runs .ci/run on Debian 12, and attaches its packages to the release of a tag.
+# Runs .ci/run on Debian 12. For a tag, it also runs the remaining tests, and attaches the packages to a release.
 name: CI
 on:
   push:
@@ -11,7 +11,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: ${{ github.ref_type == 'tag' && 360 || 90 }}
     container:
       # Debian 12 with GCC 16, CMake 4.4 and Node.js 26 as g++, cmake and node.
       image: ${{ vars.BUILD_IMAGE }}
@@ -31,6 +31,8 @@ jobs:
           key: build-${{ github.sha }}
           restore-keys: build-
       - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - if: github.ref_type == 'tag'
+        run: ./dev test --before-release
       - uses: actions/upload-artifact@v4
         with:
           name: packages

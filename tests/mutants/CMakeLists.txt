@@ -6,6 +6,7 @@ set(mutate "${CMAKE_CURRENT_SOURCE_DIR}/mutate.pl")
 
 add_test(NAME lint_mutants_fit COMMAND "${PERL_PROGRAM}" "${mutate}" --check "${CMAKE_SOURCE_DIR}")
 set_tests_properties(lint_mutants_fit PROPERTIES LABELS lint TIMEOUT 30)
+orchestrator_set_test_targets(TESTS lint_mutants_fit TARGETS build.ninja)
 
 add_test(NAME consensus_mutants CONFIGURATIONS Mutants
   COMMAND "${PERL_PROGRAM}" "${mutate}" --run "${CMAKE_SOURCE_DIR}" "${CMAKE_BINARY_DIR}")

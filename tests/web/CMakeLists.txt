@@ -7,6 +7,7 @@ target_include_directories(web_test PRIVATE ../orchestrator/api)
 # Both need Node; the second one Chromium too.
 add_test(NAME web_sources_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/sources.sh" "${PROJECT_SOURCE_DIR}/liborchestrator/src/web" "${CMAKE_BINARY_DIR}/web")
 set_tests_properties(web_sources_test PROPERTIES LABELS lint TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_SETUP web_packages)
+orchestrator_set_test_targets(TESTS web_sources_test TARGETS build.ninja)
 add_test(NAME web_browser_test COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/browser.sh" "${CMAKE_BINARY_DIR}/web" "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(web_browser_test PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED web_packages)
 orchestrator_add_long_test(web_browser_all_views "${CMAKE_COMMAND}" -E env ORCHESTRATOR_ALL_VIEWS=1
