@@ -7,6 +7,7 @@ add_library(orchestrator_group STATIC
   group_record.cpp
   guarded_transport.cpp
   log_behind_state.cpp
+  log_replay.cpp
   membership_rules.cpp
   node_identity.cpp
   node_name.cpp

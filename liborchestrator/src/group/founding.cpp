@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "group/damaged_log.hpp"
+#include "group/log_replay.hpp"
 #include "group/node_ports.hpp"
 #include "shared/durable_file.hpp"
+#include "state/proposal.hpp"
 
 namespace orchestrator::group {
 
@@ -63,6 +65,16 @@ Result<void> write_data(const fs::path& folder, const GroupOptions& options, Bac
   return log->write(write);
 }
 
+Result<void> store_restoration(const fs::path& folder, const GroupOptions& options, const std::string& id,
+                               state::State* shared_state) {
+  const state::Command put = state::PutKeyValue{{std::string(state::restoration_key), id}};
+  return replay_log(*make_log_store(folder), *make_snapshot_store(folder),
+                    {.name = options.name,
+                     .address = options.address,
+                     .last_command = state::encode_commands({&put, 1}, state::first_group_version).value(),
+                     .state = shared_state});
+}
+
 // The log's database goes last: without it, the rest is not taken for a log.
 Result<void> move_data(const fs::path& from, const fs::path& to) {
   std::error_code code;
@@ -89,6 +101,7 @@ Result<Founded> found_group(const GroupOptions& options, Founding founding) {
   founding.backup.group = successor_of(founding);
   Founded founded{founding.backup.group.id, {}};
   Result<void> done = write_data(staging, options, std::move(founding.backup));
+  if (done) done = store_restoration(staging, options, founded.group_id, founding.shared_state);
   if (done && has_log(options.folder)) {
     const auto aside = set_log_aside(options.folder, LogFate::superseded);
     if (aside) {

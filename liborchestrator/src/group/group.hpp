@@ -97,9 +97,10 @@ struct GroupStatus {
   std::uint64_t term = 0;
   std::uint64_t committed = 0;
   std::uint64_t applied = 0;
-  std::string leader_name;            // "" while none is known
-  std::string leader_address;         // likewise
-  std::optional<OtherServer> led_by;  // who has the state, when this node is no member of anything
+  std::uint64_t configuration_index = 0;  // of the last change of the members, or of the founding
+  std::string leader_name;                // "" while none is known
+  std::string leader_address;             // likewise
+  std::optional<OtherServer> led_by;      // who has the state, when this node is no member of anything
   std::vector<GroupMember> members;
   // Member of a group whose leader is known, and has had all that was committed when that leader came into its sight:
   // what it answers is the group's word, not what it knew before it was away.

@@ -125,6 +125,7 @@ asio::awaitable<Result<void>> Participant::start() {
   if (options_.led_by) co_return Result<void>();
   Result<void> started = co_await node_.start();
   if (!started) co_return started;
+  watch_.load_record();
   if (has_others()) watch_.start();
   if (std::string address = rejoin_address(options_.folder); !address.empty()) {
     options_.seeds.insert(options_.seeds.begin(), std::move(address));
@@ -415,6 +416,7 @@ GroupStatus Participant::status() const {
   status.term = node.core.term.value();
   status.committed = node.core.commit.value();
   status.applied = node.core.applied.value();
+  status.configuration_index = node.core.configuration_index.value();
   status.members = members(node.core);
   status.group_id = watch_.record().id;
   status.is_restored = !watch_.record().former_members.empty();

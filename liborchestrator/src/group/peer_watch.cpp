@@ -37,10 +37,13 @@ std::string how_to_join(const GroupOptions& options) {
 
 PeerWatch::PeerWatch(Parts parts) : parts_(std::move(parts)), pause_(parts_.runtime.executor()) {}
 
-void PeerWatch::start() {
+void PeerWatch::load_record() {
   if (!parts_.options.folder.empty()) {
     record_ = saved_ = load_group_record(parts_.options.folder, parts_.node.status().core.id);
   }
+}
+
+void PeerWatch::start() {
   is_running_ = true;
   update_blocker();
   spawn(run());

@@ -32,7 +32,8 @@ class PeerWatch {
 
   explicit PeerWatch(Parts parts);
 
-  // After the node has started.
+  // Both are called after the node has started. A node without others only loads the record.
+  void load_record();
   void start();
   [[nodiscard]] boost::asio::awaitable<void> stop();
   // The leader or the members have changed: the next round begins now.

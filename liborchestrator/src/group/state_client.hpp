@@ -45,8 +45,9 @@ class StateClient {
   // Up to where this node has applied the group's log.
   [[nodiscard]] std::uint64_t applied() const { return group_.status().applied; }
   [[nodiscard]] std::uint64_t term() const { return group_.status().term; }
-  // The group's id if it was founded by `restore` or `refound`, and "" otherwise.
+  // The id of the last `restore` or `refound`; "" if there was none. Release 0.8 wrote it only to the group's record.
   [[nodiscard]] std::string restoration() const {
+    if (auto stored = copy_.restoration()) return std::move(*stored);
     auto status = group_.status();
     return status.is_restored ? std::move(status.group_id) : std::string();
   }

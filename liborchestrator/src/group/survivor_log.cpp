@@ -1,23 +1,16 @@
 // Replays a copy of the log in a temporary group of one.
 #include "group/survivor_log.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/use_future.hpp>
 #include <utility>
 
-#include "consensus/asio_runtime.hpp"
 #include "consensus/memory_log_store.hpp"
 #include "consensus/memory_snapshot_store.hpp"
-#include "consensus/memory_transport.hpp"
 #include "group/backup_file.hpp"
+#include "group/log_replay.hpp"
 #include "group/node_ports.hpp"
-#include "state/replicated_state.hpp"
-#include "state/sqlite/sqlite_database.hpp"
 
 namespace orchestrator::group {
 
-namespace asio = boost::asio;
 using namespace consensus;
 
 namespace {
@@ -44,40 +37,6 @@ Result<Write> entries_to_replay(LogStore& log, const StoredLog& stored, const st
   write.hard_state = HardState{std::max(stored.hard_state.term, last.term).next(), std::nullopt};
   write.append.push_back(make_entry(last, write.hard_state->term, EntryKind::configuration, encode(alone)));
   return write;
-}
-
-asio::awaitable<Result<void>> apply_and_take_snapshot(Node& node) {
-  Result<void> done = co_await node.start();
-  if (!done) co_return done;
-  const Result<Index> applied = co_await node.read_barrier(ReadMode::lease, TimePoint::max());
-  if (applied) {
-    const Result<SnapshotMeta> taken = co_await node.take_snapshot();
-    if (!taken) done = taken.error();
-  } else {
-    done = applied.error();
-  }
-  co_await node.stop();
-  co_return done;
-}
-
-// Leaves a snapshot of the whole log in the store.
-Result<void> replay(LogStore& log, SnapshotStore& snapshots) {
-  auto database = state::open_sqlite({.file = ":memory:"});
-  if (!database) return make_error(Errc::state_machine_failed, database.error().message());
-  state::State state(std::move(*database));
-  state::ReplicatedState machine(state);
-  asio::io_context context;
-  AsioRuntime runtime(context.get_executor());
-  LossyNetwork policy(runtime);
-  MemoryNetwork network(runtime, policy);
-  MemoryTransport transport(runtime, network, {replay_name, replay_name});
-  NodeOptions options;
-  options.name = replay_name;
-  options.core.snapshot_after_entries = options.core.snapshot_after_bytes = 0;
-  Node node(std::move(options), {runtime, log, snapshots, transport, machine});
-  auto done = asio::co_spawn(context, apply_and_take_snapshot(node), asio::use_future);
-  context.run();
-  return done.get();
 }
 
 Result<void> copy_newest_snapshot(SnapshotStore& from, SnapshotStore& to) {
@@ -122,7 +81,7 @@ Result<Survivor> read_survivor(const GroupOptions& options) {
   if (!write) return write.error();
   Result<void> done = log_copy.log()->apply(*write);
   if (done && meta) done = copy_newest_snapshot(*snapshots, snapshots_copy);
-  if (done) done = replay(log_copy, snapshots_copy);
+  if (done) done = replay_log(log_copy, snapshots_copy, {.name = replay_name, .address = replay_name});
   if (!done) return done.error();
   auto backup = encode_backup(snapshots_copy, survivor.identity.group);
   if (!backup) return backup.error();

@@ -12,6 +12,7 @@ add_library(orchestrator_node STATIC
   go_tables.cpp
   graphite_sender.cpp
   embedded_ports.cpp
+  earlier_restoration.cpp
   event_reader.cpp
   fitness.cpp
   credential_watch.cpp

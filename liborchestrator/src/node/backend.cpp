@@ -152,6 +152,11 @@ state::Result<std::string> set_state_aside(const Configuration& configuration, c
   return set_aside(configuration, owner);
 }
 
+state::Result<std::unique_ptr<state::State>> open_empty_state(const Configuration& configuration,
+                                                              const std::string& hostname) {
+  return state_in(open_database(configuration, {hostname, std::make_shared<state::LeaseStatus>([] {})}));
+}
+
 state::Result<std::unique_ptr<state::State>> open_state(const Configuration& configuration,
                                                         const std::filesystem::path& log_folder,
                                                         const StateOwner& owner) {

@@ -36,6 +36,10 @@ struct StateOwner {
 [[nodiscard]] state::Result<std::string> set_state_aside(const Configuration& configuration,
                                                          const std::string& hostname);
 
+// Opens the backend after set_state_aside(), and imports nothing. Blocks. Errors as above.
+[[nodiscard]] state::Result<std::unique_ptr<state::State>> open_empty_state(const Configuration& configuration,
+                                                                            const std::string& hostname);
+
 // Precondition: the backend is a MySQL database.
 [[nodiscard]] state::MysqlOptions database_options(const Configuration& configuration, const StateOwner& owner);
 

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <memory>
 #include <utility>
 
 #include "group/founding.hpp"
@@ -13,6 +14,7 @@
 #include "group/survivor_log.hpp"
 #include "node/backend.hpp"
 #include "node/settings_data.hpp"
+#include "node/state_access.hpp"
 #include "orchestrator/local_node.hpp"
 #include "settings/group_settings.hpp"
 #include "shared/backup_envelope.hpp"
@@ -70,6 +72,15 @@ group::Result<std::string> found(const Configuration& configuration, const group
   if (!old_state) {
     return founding_refusal(old_state.error().message());
   }
+  std::unique_ptr<state::State> shared_state;
+  if (takes_turns(configuration)) {
+    auto opened = open_empty_state(configuration, machine_name());
+    if (!opened) {
+      return founding_refusal(opened.error().message());
+    }
+    shared_state = std::move(*opened);
+  }
+  founding.shared_state = shared_state.get();
   const auto founded = group::found_group(options, std::move(founding));
   if (!founded) {
     return founding_refusal(founded.error().message());

@@ -18,6 +18,7 @@
 #include "net/as_result.hpp"
 #include "net/tasks.hpp"
 #include "node/backend.hpp"
+#include "node/earlier_restoration.hpp"
 #include "node/go_migration.hpp"
 #include "node/housekeeping.hpp"
 #include "node/http_service.hpp"
@@ -334,6 +335,8 @@ asio::awaitable<bool> Run::start_group() {
       co_return false;
     }
   }
+  const auto applied = state_->applied();
+  const auto found = applied && *applied > 0 ? StateAtStart::used : StateAtStart::empty;
   const auto started = co_await group_->start();
   if (!started) {
     may_join_anew_ = has_others(configuration_) && started.error().code == consensus::Errc::corrupt;
@@ -349,6 +352,10 @@ asio::awaitable<bool> Run::start_group() {
     const auto problem = listening_problem(configuration_.raft, system_network());
     fail(problem ? started.error().context + "; " + problem->text() : started.error().message());
     co_return false;
+  }
+  if (!configuration_.raft.enabled) {
+    const auto completed = co_await complete_earlier_restoration(*group_, *state_client_, found);
+    if (!completed) log_warning("cannot record that the state was restored: {}", completed.error().message());
   }
   tasks_.spawn("the import of the Go program's data", migration_->reconcile());
   controller_->start();

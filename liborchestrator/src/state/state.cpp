@@ -22,7 +22,23 @@ std::uint64_t State::read_applied() {
 }
 
 Result<std::uint64_t> State::applied() {
-  return guarded([this] { return read_applied(); });
+  return guarded([this] {
+    read_restoration();
+    return read_applied();
+  });
+}
+
+void State::read_restoration() {
+  auto value = store_.find<KeyValue>(values(std::string(restoration_key))).transform([](const KeyValue& row) {
+    return row.value;
+  });
+  const std::lock_guard lock(restoration_mutex_);
+  restoration_ = std::move(value);
+}
+
+std::optional<std::string> State::restoration() const {
+  const std::lock_guard lock(restoration_mutex_);
+  return restoration_;
 }
 
 Result<int> State::version() {
@@ -46,6 +62,10 @@ Result<Answers> State::apply(const Proposal& proposal) {
   for (const auto& command : decoded->commands) {
     answers.push_back(applier.apply(command));
     if (const auto* const put = std::get_if<PutTag>(&command)) tagged_.insert(put->tag.key);
+    if (const auto* const put = std::get_if<PutKeyValue>(&command);
+        put != nullptr && put->pair.key == restoration_key) {
+      read_restoration();
+    }
     if (std::holds_alternative<DeleteTag>(command)) tagged_.insert_range(answers.back().keys);
     if (std::holds_alternative<RaiseVersion>(command)) group_version_ = version_of(store_);
   }
@@ -130,8 +150,9 @@ Result<void> State::finish_restore(std::uint64_t index) {
     is_version_known_ = false;
     unconfirmed_.reset();
     knows_changes_ = false;
-    replacement_->take_place(index);
+    if (replacement_) replacement_->take_place(index);
     replacement_.reset();
+    read_restoration();
   });
 }
 

@@ -30,6 +30,10 @@ struct Proposal {
 // One answer for each command; a single one when the proposal was not applied (invalid, too_new).
 using Answers = std::vector<Answer>;
 
+// The row of key_value that has the id of the last `restore` or `refound`. It is in the state, because a node that
+// takes a shared database over has nothing else.
+inline constexpr std::string_view restoration_key = "restoration";
+
 // Calls may come from any thread, wait for each other, and may block for the disk or the network. A query sees all that
 // was applied before it. After an error nothing has changed and the object stays usable; see is_retryable().
 class State {
@@ -40,6 +44,8 @@ class State {
   [[nodiscard]] Result<std::uint64_t> applied();
   // The version in which the group proposes; never above state_version while this program can take part.
   [[nodiscard]] Result<int> version();
+  // The value at restoration_key; valid after the first call of applied(). Does not wait for other calls.
+  [[nodiscard]] std::optional<std::string> restoration() const;
 
   // Applies proposals in order and keeps `through` as the applied index, all in one transaction. Repeating it after an
   // error is safe: what turns out to have been committed is not applied again.
@@ -113,6 +119,7 @@ class State {
     }
   }
   [[nodiscard]] std::uint64_t read_applied();
+  void read_restoration();
   [[nodiscard]] Result<void> check_group_has(const LayoutText& table);
 
   std::mutex mutex_;
@@ -125,6 +132,9 @@ class State {
   int group_version_ = 0;         // valid within apply_in_transaction(), and if is_version_known_
   bool is_version_known_ = false;
   std::unique_ptr<Replacement> replacement_;  // while a snapshot is being restored
+
+  mutable std::mutex restoration_mutex_;
+  std::optional<std::string> restoration_;
 };
 
 }  // namespace orchestrator::state

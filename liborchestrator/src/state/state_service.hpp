@@ -13,6 +13,8 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <string>
 #include <thread>
 #include <type_traits>
 #include <utility>
@@ -50,6 +52,9 @@ class StateService {
         },
         boost::asio::use_awaitable, std::move(query));
   }
+
+  // See State::restoration().
+  [[nodiscard]] std::optional<std::string> restoration() const { return state_.restoration(); }
 
  private:
   // Lets a function be called on any thread and resume the handler on its executor, which is kept from running out of

@@ -56,6 +56,24 @@ void require_done(const e2e::ProgramRun& run) {
   REQUIRE(run.exit_status == 0);
 }
 
+// For a stopped node without RaftEnabled, which loses its log first.
+void restore_single_node(const e2e::RunningServer& node, const std::string& file) {
+  fs::remove_all(node.state_file().string() + ".raft");
+  require_done(
+      e2e::run({.command = {e2e::program("orchestrator"), "-config", node.configuration_file(), "restore", file}}));
+}
+
+std::string new_token(const e2e::RunningServer& node, const std::string& name) {
+  const auto line = node.answer({"-c", "create-api-token", "--name", name, "--role", "admin"});
+  return line.substr(0, line.find('\n'));
+}
+
+bool accepts(const e2e::RunningServer& node, const std::string& token) {
+  const sandbox::HttpRequest request{
+      .port = node.port(), .target = "/api/clusters", .headers = "Authorization: Bearer " + token + "\r\n"};
+  return sandbox::http_request(request).status == 200;
+}
+
 }  // namespace
 
 TEST_CASE_METHOD(Installation, "A restored group publishes over newer epochs and keeps the old master fenced") {
@@ -80,32 +98,82 @@ TEST_CASE_METHOD(Installation, "A restored group publishes over newer epochs and
   CHECK(fencing::has_read_only(servers[0], "1"));
 }
 
-TEST_CASE("A restored group promotes no replica under Durability wait until it has read the master") {
+TEST_CASE("A restored node or group ends the tokens, and promotes no replica under wait until it has read the master") {
+  using enum e2e::SupervisedCluster::Nodes;
+  const auto nodes = GENERATE(one, three);
+  CAPTURE(nodes);
   e2e::SupervisedCluster shop({.servers = 2,
                                .semi_sync = sandbox::SemiSync::on,
                                .settings = {"innodb-flush-log-at-trx-commit=1", "sync-binlog=1"}},
-                              {{"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}},
-                              e2e::SupervisedCluster::Nodes::three);
-  auto& group = shop.group();
-  const auto is_protected = [&] { return e2e::contains(group.client({"status"}).output, "semi-sync  yes"); };
+                              {{"Clusters", R"([{"Match": "*", "Durability": "wait"}])"}}, nodes);
+  const auto client = [&](const std::vector<std::string>& words) { return shop.server().client(words); };
+  const auto is_protected = [&] { return e2e::contains(client({"status"}).output, "semi-sync  yes"); };
   REQUIRE(support::wait_until(is_protected, deadline));
-  const auto file = (group[0].directory() / "backup").string();
-  require_done(group.client({"-c", "backup", "--file", file}));
+  const auto token = new_token(shop.server(), "earlier");
+  const auto file = (shop.server().directory() / "backup").string();
+  require_done(client({"-c", "backup", "--file", file}));
 
-  group.kill_all();
-  shop[0].kill();
-  for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
-  require_done(group.command(2, {"restore", file}));
-  group.start();
-  const auto is_held = [&] { return e2e::contains(group.client({"status"}).output, "master is not confirmed"); };
+  if (nodes == one) {
+    shop.server().kill();
+    shop[0].kill();
+    restore_single_node(shop.server(), file);
+    shop.server().start();
+  } else {
+    auto& group = shop.group();
+    group.kill_all();
+    shop[0].kill();
+    for (std::size_t number = 0; number < group.size(); ++number) group.wipe(number);
+    require_done(group.command(2, {"restore", file}));
+    group.start();
+  }
+  CHECK_FALSE(accepts(shop.server(), token));
+  const auto is_held = [&] { return e2e::contains(client({"status"}).output, "master is not confirmed"); };
   REQUIRE(support::wait_until(is_held, deadline));
   const auto needs_consent = [&] {
-    return e2e::contains(group.client({"recover", shop[0].endpoint()}).errors, "--accept-data-loss");
+    return e2e::contains(client({"recover", shop[0].endpoint()}).errors, "--accept-data-loss");
   };
   REQUIRE(support::wait_until(needs_consent, deadline));
   CHECK_FALSE(shop.is_writable(1));
-  require_done(group.client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
+  require_done(client({"recover", shop[0].endpoint(), "--accept-data-loss"}));
   CHECK(shop.is_writable(1));
+}
+
+TEST_CASE("Every node of a shared database knows that the state was restored") {
+  sandbox::Topology backend(e2e::mariadb_star(1));
+  e2e::make_backend_account(backend.master(), "ALL ON orchestrator.*");
+  e2e::RunningServer restored(e2e::backend_settings(backend.master()));
+  e2e::RunningServer other(e2e::backend_settings(backend.master()));
+  other.start();
+  const auto earlier = new_token(other, "earlier");
+  const auto this_second = [] { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); };
+  const auto created = this_second();
+  const auto file = (other.directory() / "backup").string();
+  require_done(other.client({"-c", "backup", "--file", file}));
+  require_done(other.client({"-c", "disable-global-recoveries"}));
+  REQUIRE(other.stop() == 0);
+  REQUIRE(support::wait_until([&] { return this_second() > created; }, deadline));
+
+  restore_single_node(restored, file);
+  other.start();
+  CHECK(e2e::contains(other.answer({"-c", "check-global-recoveries"}), "enabled"));
+  CHECK_FALSE(accepts(other, earlier));
+  const auto later = new_token(other, "later");
+  REQUIRE(other.stop() == 0);
+  const auto check_after_start = [&] {
+    restored.start();
+    CHECK_FALSE(accepts(restored, earlier));
+    CHECK(accepts(restored, later));
+    REQUIRE(restored.stop() == 0);
+  };
+  check_after_start();
+
+  INFO("as release 0.8 has left the state");
+  backend.master().execute("DELETE FROM orchestrator.key_value WHERE `key` = 'restoration'");
+  backend.master().execute(
+      "UPDATE orchestrator.key_value SET value = JSON_SET(CONVERT(value USING utf8mb4), '$.restoration', '') "
+      "WHERE `key` LIKE 'api-token/%'");
+  check_after_start();
+  check_after_start();
 }
 
 TEST_CASE("A failover in a backup is abandoned, and its successor is confirmed when it returns") {
