@@ -71,6 +71,27 @@ TEST_CASE("another local user can only read, on the leader and through a followe
   }
 }
 
+// A port forwarder's connection is that of any other program of its user.
+TEST_CASE("in a user namespace, a user who may run the port forwarder has no identity") {
+  const std::string id = GENERATE("0", "65532", "65534");
+  CAPTURE(id);
+  const std::vector<std::string> container{"/usr/bin/unshare", "--map-user=" + id, "--map-group=" + id};
+  if (e2e::run({.command = {container[0], container[1], container[2], "true"}}).exit_status != 0) {
+    WARN("user namespaces are not available");
+    return;
+  }
+  RunningServer server(e2e::Settings{{"AuthenticationMethod", R"("")"}});
+  server.start(container);
+  CHECK(ask(server, "/api/health").status == 200);
+  CHECK(ask(server, "/api/clusters").status == 401);
+  CHECK(ask(server, "/api/disable-global-recoveries").status == 401);
+  const auto created = e2e::run({.command = {e2e::program("orchestrator"), "-config", server.configuration_file(), "-c",
+                                             "create-api-token", "-name", "mine", "-role", "admin"}});
+  INFO(created.errors);
+  const auto token = created.output.substr(0, created.output.find('\n'));
+  CHECK_THAT(ask(server, "/api/check-global-recoveries", bearer(token)).body, Contains("enabled"));
+}
+
 TEST_CASE("a client behind a proxy needs a token, which also logs a browser in") {
   GroupOfServers group(2);
   group.start();
@@ -168,6 +189,7 @@ TEST_CASE("another host gets only health checks") {
   CHECK(ask(server, "/api/health").status == 200);
   CHECK(ask(server, "/api/clusters").status == 401);
   CHECK_THAT(server.client({"disable-global-recoveries"}).errors, Contains("the server needs an identity"));
+  if (e2e::is_in_user_namespace()) return;
   const sandbox::Hosts::Visit there(hosts, 0);
   CHECK(are_recoveries_enabled(server));
   CHECK(server.get("disable-global-recoveries").status == 200);

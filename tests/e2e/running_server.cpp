@@ -14,6 +14,12 @@ namespace e2e {
 
 using namespace std::chrono_literals;
 
+bool is_in_user_namespace() {
+  std::string count;
+  std::ifstream("/proc/self/uid_map") >> count >> count >> count;
+  return !count.empty() && count != "4294967295";
+}
+
 RunningServer::RunningServer(const Settings& settings, const sandbox::Site& site) : site_(site) {
   settings_ = {
       {"ListenAddress", quoted(host() + ":" + std::to_string(port_.port()))},
@@ -24,7 +30,8 @@ RunningServer::RunningServer(const Settings& settings, const sandbox::Site& site
       {"MySQLTopologyUser", quoted(sandbox::topology_account().name)},
       {"MySQLTopologyPassword", quoted(sandbox::topology_account().password)},
   };
-  if (site_.hosts != nullptr) settings_["AuthenticationMethod"] = quoted("none");  // the test calls from another host
+  // A test has no identity if it calls from another host, or from a user namespace.
+  if (site_.hosts != nullptr || is_in_user_namespace()) settings_["AuthenticationMethod"] = quoted("none");
   configure(settings);
 }
 

@@ -19,6 +19,9 @@ namespace e2e {
 // Configuration keys beside those every test has (address, storage, the account of the sandbox); values are JSON texts.
 using Settings = std::map<std::string, std::string>;
 
+// A private network puts a test there unless it runs as root.
+[[nodiscard]] bool is_in_user_namespace();
+
 class RunningServer {
  public:
   explicit RunningServer(const Settings& settings = {}, const sandbox::Site& site = {});

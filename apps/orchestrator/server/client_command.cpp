@@ -83,7 +83,8 @@ OwnCommand own_command(std::string_view name) {
 }
 
 bool lacks_rights(const std::string& message) {
-  return message.ends_with("Unauthorized") || message.contains("Unauthorized: this needs the role");
+  return message.ends_with("Unauthorized") || message.contains("Unauthorized: this needs the role") ||
+         message.contains("needs an identity");
 }
 
 // The Go program's commands worked on the database, whatever the AuthenticationMethod. Here the server's user and root,

@@ -135,6 +135,8 @@ void add_command_flags(po::options_description& flags, Parsed& parsed) {
   add("promotion-rule", "RULE", "prefer (the default), neutral, prefer_not or must_not");
   add("channel", "NAME", "the replication channel");
   add("expected-master", "HOST:PORT", "refuse a switchover of another master");
+  add("name", "NAME", "the name of an API token");
+  add("role", "ROLE", "the role of an API token: viewer, operator or admin");
   flags.add_options()("noop", boolean_flag([&parsed](bool is_on) { parsed.noop = is_on; }),
                       "change nothing; print what a recovery or an operation would do");
   add_switch("force", "override refusals that lose no transaction");

@@ -10,7 +10,8 @@
 namespace orchestrator::http {
 
 // Nothing if the client is on another host or in another network namespace, has closed its socket, or the kernel does
-// not tell. Does not block. Sources: sock_diag(7), and SO_PEERCRED in unix(7).
+// not tell. In a user namespace, there is also nothing for a user without a mapping, and for a TCP socket that may be
+// the container's port forwarder. Does not block. Sources: sock_diag(7), and SO_PEERCRED in unix(7).
 [[nodiscard]] std::optional<uid_t> peer_user(boost::asio::ip::tcp::socket& socket);
 [[nodiscard]] std::optional<uid_t> peer_user(boost::asio::local::stream_protocol::socket& socket);
 

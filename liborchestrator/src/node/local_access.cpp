@@ -125,6 +125,7 @@ http::Result<std::unique_ptr<LocalAccess>> LocalAccess::start(asio::any_io_execu
   options.log = warn;
   auto& application = access->application_;
   auto server = http::Server::start(std::move(executor), std::move(options), [&application](http::Request request) {
+    request.peer.user = ::geteuid();  // the socket's mode proves it, even where a user namespace hides the caller's id
     return application.handle(std::move(request));
   });
   if (!server) {

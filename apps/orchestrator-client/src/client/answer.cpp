@@ -406,8 +406,9 @@ std::string_view remedy_for_401(std::string_view body, const Options& options) {
   }
   if (says("No TLS")) return "the server requires https and a client certificate; see --cert-file";
   if (says("has no identity")) {
-    return "the server needs an identity: run this as root on its host, or use --token-file with a token of "
-           "create-api-token; to admit everybody, set \"AuthenticationMethod\": \"none\" there";
+    return "the server needs an identity: run this as root on its host (in a rootless container: orchestrator -c), "
+           "or use --token-file with a token of create-api-token; to admit everybody, set \"AuthenticationMethod\": "
+           "\"none\" there";
   }
   if (says("API token") || !options.token.empty() || !options.token_file.empty()) {
     return "the API token is unknown, expired or revoked; see --token-file";
