@@ -117,7 +117,7 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   REQUIRE(group[group.leader()].discover(topology.master(), 1));
   const auto instance = topology.master().endpoint();
   // It was founded in version 2.
-  REQUIRE(servers.everywhere("number", "name=version, value=4"));
+  REQUIRE(servers.everywhere("number", "name=version, value=5"));
   CHECK(servers.everywhere("topology_event", "port=" + std::to_string(topology.master().port())));
   const auto at_first = untouched(servers.kept(0));
   for (const auto& [table, rows] : at_first) {
@@ -137,7 +137,7 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
       REQUIRE(group.let_lead(leader));
       CHECK(working.makes_progress(1));
     }
-    CHECK(has_row(servers.kept(0), "number", "name=version, value=4"));  // it is still the one it began with
+    CHECK(has_row(servers.kept(0), "number", "name=version, value=5"));  // it is still the one it began with
   }
   // Of node0 and node1, which are new, and node2, which is old, each takes what the other has written.
   servers.provision(2, 0);
@@ -150,10 +150,10 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   servers.restart(1, present);
   CHECK(working.makes_progress(1));
   servers.restart(1, next);
-  CHECK_FALSE(contains(group[group.leader()].log(), "goes to version 5"));
+  CHECK_FALSE(contains(group[group.leader()].log(), "goes to version 6"));
 
   servers.restart(2, next);
-  CHECK(servers.everywhere("number", "name=version, value=5"));
+  CHECK(servers.everywhere("number", "name=version, value=6"));
   REQUIRE(tag(0, "late=value;note"));
   for (std::size_t number = 0; number < group.size(); ++number) {
     CAPTURE(number);
@@ -172,13 +172,13 @@ TEST_CASE("a group is upgraded one server after the other, whoever leads, under 
   const auto said = said_at_its_end(group[left]);
   CAPTURE(said);
   CHECK(contains(said,
-                 "the group uses version 5 of the state, this program knows up to version 4; other nodes run "
+                 "the group uses version 6 of the state, this program knows up to version 5; other nodes run "
                  "orchestrator 0.8.0-next"));
   CHECK(e2e::kept_state(group[left].state_file()) == before);
   group.wipe(left);
   const auto said_blank = said_at_its_end(group[left]);
   CAPTURE(said_blank);
-  CHECK(contains(said_blank, "this program knows up to version 4"));
+  CHECK(contains(said_blank, "this program knows up to version 5"));
   CHECK(working.makes_progress(1));
   group[left].use_program(next);
   group[left].start();
@@ -227,12 +227,12 @@ TEST_CASE("a newer program upgrades the tables it finds, and an older one does n
   server.start();
   CHECK(untouched(kept(newer_columns)) == before);
   CHECK(has_row(kept({}), "tag", "value=a value, note=, "));
-  CHECK(has_row(kept({}), "number", "name=version, value=5"));
+  CHECK(has_row(kept({}), "number", "name=version, value=6"));
   CHECK(contains(server.get("tags/127.0.0.1/1").body, "seeded=a value"));
   REQUIRE(server.stop() == 0);
 
   const auto after = kept({});
   server.use_program(present);
-  CHECK_THROWS_WITH(server.start(), Catch::Contains("knows up to version 4"));
+  CHECK_THROWS_WITH(server.start(), Catch::Contains("knows up to version 5"));
   CHECK(kept({}) == after);
 }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <syslog.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "logging/log.hpp"
@@ -84,6 +85,9 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
       co_return applied.error();
     }
     given = std::move(*applied);
+    if (std::ranges::all_of(given, [](const auto& answer) { return answer.outcome == state::Outcome::refused; })) {
+      lines.clear();
+    }
     const auto seen = co_await refresh();
     if (!seen) {
       log_warning("what operators have said cannot be read again: {}", seen.error().message());

@@ -6,6 +6,13 @@
 
 namespace orchestrator::state {
 
+bool Applier::meets_condition(const Command& command) {
+  const auto* const write = std::get_if<PutKeyValue>(&command);
+  if (write == nullptr || !write->is_conditional) return true;
+  const auto present = store_.find<KeyValue>(values(write->pair.key)).value_or(KeyValue()).value;
+  return present == write->expected || present == write->pair.value;
+}
+
 Answer Applier::apply(const Command& command) {
   return std::visit(*this, command);
 }
@@ -100,6 +107,13 @@ Answer Applier::operator()(const DeleteKeyValue& command) {
 }
 
 Answer Applier::operator()(const SetClusterAlias& command) {
+  if (!command.taken.empty()) {
+    // Unlike SQLite, a MySQL backend ignores trailing spaces when it compares texts.
+    for (const auto& row : store_.select<ClusterAlias>("WHERE `alias` = ?", values(command.taken))) {
+      if (row.alias == command.taken) store_.erase<ClusterAlias>(values(row.cluster_id));
+    }
+    if (command.alias.alias.empty()) return {};
+  }
   const auto key = values(command.alias.cluster_id);
   return command.alias.alias.empty() ? erase<ClusterAlias>(key) : put(command.alias, key);
 }

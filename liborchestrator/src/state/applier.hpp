@@ -23,6 +23,8 @@ class Applier {
   // The commands at one index of the log.
   Applier(RecordStore& store, std::uint64_t index) : store_(store), index_(index) {}
 
+  // False if the command has a condition that the tables do not meet.
+  [[nodiscard]] bool meets_condition(const Command& command);
   [[nodiscard]] Answer apply(const Command& command);
 
   Answer operator()(const RecordInstance& command);

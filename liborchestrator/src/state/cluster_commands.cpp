@@ -8,8 +8,12 @@
 namespace orchestrator::state {
 namespace {
 
+std::string cluster_row_key(std::string_view kind, const std::string& cluster) {
+  return fmt::format("{}{}/{}", cluster_command_prefix, kind, cluster);
+}
+
 Command cluster_row(std::string_view kind, const std::string& cluster, boost::json::object value) {
-  const auto key = fmt::format("{}{}/{}", cluster_command_prefix, kind, cluster);
+  const auto key = cluster_row_key(kind, cluster);
   if (value.empty()) return DeleteKeyValue{key};
   value.emplace("kind", kind);
   value["cluster"] = cluster;
@@ -17,6 +21,10 @@ Command cluster_row(std::string_view kind, const std::string& cluster, boost::js
 }
 
 }  // namespace
+
+std::string protection_key(const std::string& cluster) {
+  return cluster_row_key("protect", cluster);
+}
 
 Command protection_command(const std::string& cluster, const std::optional<Annotations::Protection>& protection) {
   if (!protection) return cluster_row("protect", cluster, {});

@@ -10,6 +10,7 @@ namespace orchestrator::state {
 
 inline constexpr std::string_view cluster_command_prefix = "cluster-command/";
 
+[[nodiscard]] std::string protection_key(const std::string& cluster);
 // Nothing deletes the row.
 [[nodiscard]] Command protection_command(const std::string& cluster,
                                          const std::optional<Annotations::Protection>& protection);

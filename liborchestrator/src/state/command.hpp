@@ -43,9 +43,10 @@ struct RecordCluster {
 struct ForgetCluster {
   std::string id{};
 };
-// "" takes the alias away.
+// "" takes the alias away. With `taken`, every cluster that has that alias loses it first, and "" does nothing more.
 struct SetClusterAlias {
   ClusterAlias alias{};
+  std::string taken{};
 };
 struct RecordHostnameResolve {
   HostnameResolve resolve{};
@@ -59,8 +60,12 @@ struct RegisterHostnameUnresolve {
 struct DeregisterHostnameUnresolve {
   std::string hostname{};
 };
+// If it is conditional, and the key has neither the expected value nor the new one, every command of the proposal is
+// refused. A group before version 5 ignores the condition.
 struct PutKeyValue {
   KeyValue pair{};
+  bool is_conditional = false;
+  std::string expected{};  // "" if the key must not exist
 };
 struct DeleteKeyValue {
   std::string key{};

@@ -56,10 +56,15 @@ const auto& descriptions() {
                                      {field<&RecordHostnameResolve::resolve>(1, "resolve")}),
       command<ForgetHostnameResolve>(6, "ForgetHostnameResolve", 2, harmless,
                                      {field<&ForgetHostnameResolve::hostname>(1, "hostname").as(Role::required)}),
-      command<PutKeyValue>(7, "PutKeyValue", 2, harmless, {field<&PutKeyValue::pair>(1, "pair")}),
+      command<PutKeyValue>(
+          7, "PutKeyValue", 2, harmless,
+          {field<&PutKeyValue::pair>(1, "pair"), field<&PutKeyValue::is_conditional>(2, "is_conditional").since(5),
+           field<&PutKeyValue::expected>(3, "expected").since(5)}),
       command<DeleteKeyValue>(8, "DeleteKeyValue", 2, harmless,
                               {field<&DeleteKeyValue::key>(1, "key").as(Role::required)}),
-      command<SetClusterAlias>(9, "SetClusterAlias", 2, harmless, {field<&SetClusterAlias::alias>(1, "alias")}),
+      command<SetClusterAlias>(
+          9, "SetClusterAlias", 2, harmless,
+          {field<&SetClusterAlias::alias>(1, "alias"), field<&SetClusterAlias::taken>(2, "taken").since(5)}),
       command<RegisterHostnameUnresolve>(10, "RegisterHostnameUnresolve", 2, harmless,
                                          {field<&RegisterHostnameUnresolve::unresolve>(1, "unresolve")}),
       command<DeregisterHostnameUnresolve>(

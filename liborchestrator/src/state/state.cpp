@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -57,6 +58,9 @@ Result<Answers> State::apply(const Proposal& proposal) {
   if (!decoded) return Answers{{.outcome = Outcome::invalid, .problem = decoded.error().context}};
   if (decoded->version > group_version_) return Answers{{.outcome = Outcome::too_new}};
   Applier applier(store_, proposal.index);
+  if (!std::ranges::all_of(decoded->commands, [&](const Command& each) { return applier.meets_condition(each); })) {
+    return Answers(decoded->commands.size(), Answer{.outcome = Outcome::refused});
+  }
   Answers answers;
   answers.reserve(decoded->commands.size());
   for (const auto& command : decoded->commands) {

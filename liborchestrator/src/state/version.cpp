@@ -2,7 +2,7 @@
 #include "state/layout.hpp"
 
 #ifndef ORCHESTRATOR_STATE_VERSION  // another one: tests only
-#define ORCHESTRATOR_STATE_VERSION 4
+#define ORCHESTRATOR_STATE_VERSION 5
 #endif
 
 namespace orchestrator::state {

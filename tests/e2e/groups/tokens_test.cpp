@@ -1,6 +1,9 @@
-// What an API token can do in an outage, and after its revocation.
+// What an API token can do in an outage and after its revocation, and concurrent requests.
+#include <algorithm>
 #include <boost/asio/ip/tcp.hpp>
+#include <deque>
 #include <fstream>
+#include <iterator>
 
 #include "catch.hpp"
 #include "group_of_servers.hpp"
@@ -72,4 +75,43 @@ TEST_CASE("Revoking a token ends its event stream") {
   REQUIRE(server.get("revoke-api-token?name=a").status == 200);
   stream.ignore(std::numeric_limits<std::streamsize>::max());
   CHECK(stream.error() == boost::asio::error::eof);
+}
+
+namespace {
+
+// Sends all requests before it reads any answer.
+std::vector<std::string> at_once(const e2e::RunningServer& server, const std::vector<std::string>& paths) {
+  std::deque<boost::asio::ip::tcp::iostream> streams;
+  for (const auto& path : paths) {
+    auto& stream = streams.emplace_back(server.host(), std::to_string(server.port()));
+    stream.expires_after(std::chrono::seconds(20));
+    stream << "GET /api/" + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" << std::flush;
+  }
+  for (auto& stream : streams) stream << "\r\n" << std::flush;
+  std::vector<std::string> answers;
+  answers.reserve(streams.size());
+  for (auto& stream : streams)
+    answers.emplace_back(std::istreambuf_iterator<char>(stream), std::istreambuf_iterator<char>());
+  return answers;
+}
+
+}  // namespace
+
+TEST_CASE("Concurrent requests end as if they had come one after another") {
+  sandbox::Topology servers(e2e::mariadb_star(1));
+  e2e::RunningServer server(e2e::Settings{{"AuditToBackendDB", "true"}, {"RebuildSaveDirectory", R"("saved")"}});
+  server.start();
+  REQUIRE(server.discover(servers[0], 1));
+  for (const std::string name : {"a", "b", "c"}) {
+    CAPTURE(name);
+    const auto tokens = at_once(server, std::vector(8, "create-api-token?role=viewer&name=" + name));
+    CHECK(std::ranges::count_if(tokens, [](const auto& each) { return e2e::contains(each, "orc_"); }) == 1);
+    CHECK(e2e::occurrences(server.get("audit").body, "\"" + name + ", role: viewer") == 1);
+
+    const auto protect = "protect/" + servers[0].endpoint();
+    at_once(server, {protect + "?durability=wait", protect + "?rebuild=rewind"});
+    CHECK_THAT(server.get(protect + "?writeAloneAfter=5").body,
+               Catch::Contains("are rewound") && Catch::Contains("commits alone"));
+    REQUIRE(server.get("un" + protect).status == 200);
+  }
 }

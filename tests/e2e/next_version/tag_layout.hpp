@@ -26,5 +26,5 @@ template <std::same_as<Tag> R>
 Layout<R> describe() {
   const auto value = part(4, "value", [](const R& tag, int) { return Value(value_part(tag.value)); });
   const auto note = part(5, "note", [](const R& tag, int) { return Value(note_part(tag.value)); });
-  return {12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<&R::name>(3, "name").key(), value, note.since(5)}};
+  return {12, "tag", 2, {host<R>(1).key(), port<R>(2).key(), field<&R::name>(3, "name").key(), value, note.since(6)}};
 }

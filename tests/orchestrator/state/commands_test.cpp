@@ -36,6 +36,32 @@ TEST_CASE("Every command is applied and leaves the state usable") {
   }
 }
 
+TEST_CASE("An unmet condition refuses the whole proposal, once the group has version 5") {
+  const int version = GENERATE(4, 5);
+  const auto state = empty_state();
+  must_apply(*state, RaiseVersion{static_cast<std::uint64_t>(version)});
+  const auto write = [&](const std::string& expected, const std::string& value) {
+    const PutKeyValue conditional{.pair = {"k", value}, .is_conditional = true, .expected = expected};
+    return must_apply(*state, {PutKeyValue{{"last", value}}, conditional}).at(0).outcome;
+  };
+  CHECK(write("", "first") == Outcome::done);
+  CHECK(write("", "first") == Outcome::done);  // a repetition
+  CHECK(write("first", "second") == Outcome::done);
+  CHECK(write("", "third") == (version == 4 ? Outcome::done : Outcome::refused));
+  CHECK(state->value_of("k").value() == (version == 4 ? "third" : "second"));
+  CHECK(state->value_of("last").value() == state->value_of("k").value());
+}
+
+TEST_CASE("An alias is taken from the cluster that has it when the command is applied") {
+  const auto state = empty_state();
+  must_apply(*state, RaiseVersion{static_cast<std::uint64_t>(state_version)});
+  must_apply(*state, {SetClusterAlias{{"one", "blog"}}, SetClusterAlias{{"two", "shop"}}});
+  // The proposer has seen an earlier state, in which "one" had the alias.
+  must_apply(*state, {SetClusterAlias{.alias = {"one", ""}, .taken = "shop"},
+                      SetClusterAlias{.alias = {"three", "shop"}, .taken = "shop"}});
+  CHECK(state->all<ClusterAlias>().value() == std::vector<ClusterAlias>{{"one", "blog"}, {"three", "shop"}});
+}
+
 TEST_CASE("A downtime says whether there was one, is replaced, ended, and expires") {
   const auto state = empty_state();
   const Downtime first{a, "me", "upgrade", at(10), at(20)};

@@ -174,7 +174,7 @@ TEST_CASE("An older schema is upgraded, a migration that was cut off goes on, a 
     const auto error = open_error(options_for(owned.database));
     CHECK(error.code == Errc::program_too_old);
     CHECK(error.context ==
-          "the group uses version 99 of the state, this program knows up to version 4; other nodes run orchestrator "
+          "the group uses version 99 of the state, this program knows up to version 5; other nodes run orchestrator "
           "9.1.0");
     CHECK(server().query("SELECT version FROM " + owned.database + ".schema_version").scalar() == "99");
   }

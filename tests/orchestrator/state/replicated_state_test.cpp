@@ -100,7 +100,7 @@ TEST_CASE("A group that goes on without this program stops the node, and nothing
   REQUIRE_FALSE(answers.has_value());
   CHECK(answers.error().code == consensus::Errc::state_machine_failed);
   CHECK(answers.error().context ==
-        "the group uses version 99 of the state, this program knows up to version 4: this program is older than its "
+        "the group uses version 99 of the state, this program knows up to version 5: this program is older than its "
         "group");
   CHECK(member.applied().value() == consensus::Index(0));
 }

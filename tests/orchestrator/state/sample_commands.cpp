@@ -21,9 +21,10 @@ std::vector<const LayoutText*> layouts_of(std::type_identity<std::variant<Comman
 // The largest number that a field can hold, where it is not that of 64 bits.
 std::int64_t largest(const FieldText& field) {
   static const std::map<std::string_view, std::int64_t> bounds = {
-      {"match", 1},       {"scope", 4},      {"actionable", 1}, {"active", 1},  {"successful", 1}, {"acknowledged", 1},
-      {"forced", 1},      {"disabled", 1},   {"existed", 1},    {"outcome", 4}, {"reachable", 1},  {"read_only", 1},
-      {"replicating", 1}, {"has_errors", 1}, {"is_member", 1},  {"kind", 3}};
+      {"match", 1},        {"scope", 4},         {"actionable", 1},  {"active", 1},     {"successful", 1},
+      {"acknowledged", 1}, {"forced", 1},        {"disabled", 1},    {"existed", 1},    {"outcome", 4},
+      {"reachable", 1},    {"read_only", 1},     {"replicating", 1}, {"has_errors", 1}, {"is_member", 1},
+      {"kind", 3},         {"is_conditional", 1}};
   const auto bound = bounds.find(field.name);
   if (bound != bounds.end()) return bound->second;
   return field.name.ends_with("port") ? 65535 : std::numeric_limits<std::int64_t>::max();

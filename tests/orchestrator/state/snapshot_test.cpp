@@ -178,7 +178,7 @@ TEST_CASE("What is no snapshot is an error") {
   CHECK(problem_of(std::string("\x01\x02\x00", 3)) == "complete");
   CHECK(problem_of(std::string("\x01\x02\x00\x00", 4)) == "snapshot: goes on after its end");
   CHECK(problem_of("\x09") == "snapshot: form 9");
-  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 4");
+  CHECK(problem_of("\x01\x63") == "the group uses version 99 of the state, this program knows up to version 5");
   CHECK(problem_of("\x01\x02\x63") == "snapshot: no table 99 in version 2");
   CHECK(problem_of("\x01\x02\x14") == "snapshot: no table 20 in version 2");  // how far a backend is stays there
   CHECK(problem_of("\x01\x02\x04\x03zzz") == "snapshot: key_value: malformed");

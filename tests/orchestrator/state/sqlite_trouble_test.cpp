@@ -158,7 +158,7 @@ TEST_CASE("The file of a newer program is taken back to older tables, unless its
     const auto error = open_error(file);
     CHECK(error.code == Errc::program_too_old);
     CHECK(error.message() == file.string() +
-                                 ": the group uses version 99 of the state, this program knows up to version 4; other "
+                                 ": the group uses version 99 of the state, this program knows up to version 5; other "
                                  "nodes run orchestrator "
                                  "9.1.0: this program is older than its group");
     CHECK(newer.execAndGet("PRAGMA user_version").getInt() == 99);

@@ -138,10 +138,10 @@ asio::awaitable<Reply> set_cluster_alias(const ApiServices& services, RequestCon
   const auto& cluster = call.topology->cluster(*index);
   const std::string& alias = query_value(context, "alias");
   std::vector<state::Command> commands;
-  // An alias means one cluster.
+  // An alias means one cluster. A group that is being upgraded ignores `taken`, and needs the other clusters by id.
   for (const auto& [other, others_alias] : call.services.operators.annotations()->cluster_aliases) {
     if (!alias.empty() && others_alias == alias && other != cluster.id) {
-      commands.emplace_back(state::SetClusterAlias{{other, ""}});
+      commands.emplace_back(state::SetClusterAlias{.alias = {other, ""}, .taken = alias});
     }
   }
   std::string taken;
@@ -151,7 +151,7 @@ asio::awaitable<Reply> set_cluster_alias(const ApiServices& services, RequestCon
               ", and so are the key-value entries and recovery filters that name it";
     }
   }
-  commands.emplace_back(state::SetClusterAlias{{cluster.id, alias}});
+  commands.emplace_back(state::SetClusterAlias{.alias = {cluster.id, alias}, .taken = alias});
   commands.push_back(cluster_audit_line(call, "set-cluster-alias", cluster, alias));
   const auto applied = co_await services.operators.apply(std::move(commands));
   if (!applied) {

@@ -21,17 +21,21 @@ struct ClusterChange {
   std::string outcome;  // follows the cluster's alias
 };
 using PlannedChange = std::variant<ClusterChange, Reply>;
-using PlanChange = PlannedChange (*)(const Call&, const RequestContext&, const topology::Cluster&);
+// The row is the cluster's stored protection; its value is "" if there is none.
+using PlanChange = PlannedChange (*)(const Call&, const RequestContext&, const topology::Cluster&,
+                                     const state::KeyValue& row);
 
 std::string requester_of(const RequestContext& context) {
   const auto& owner = query_value(context, "owner");
   return !context.user.empty() ? context.user : owner.empty() ? "an operator" : owner;
 }
 
-PlannedChange plan_protect(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
+PlannedChange plan_protect(const Call& call, const RequestContext& context, const topology::Cluster& cluster,
+                           const state::KeyValue& row) {
   using enum topology::Durability;
-  const auto& stored = call.view.annotations->protections;
-  auto protection = stored.contains(cluster.id) ? stored.at(cluster.id) : state::Annotations::Protection();
+  state::Annotations stored;
+  if (!row.value.empty()) state::add_cluster_command(stored, row);
+  auto protection = stored.protections[cluster.id];
   const auto& durability = query_value(context, "durability");
   const auto& rebuild = query_value(context, "rebuild");
   if ((!durability.empty() && durability != "wait" && durability != "lose") ||
@@ -63,15 +67,18 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
   protection.owner = requester_of(context);
   const auto alone =
       protection.durability == wait && protection.write_alone_after ? protection.write_alone_after->count() : 0;
+  // The options that were not given come from the row.
+  const auto changed = std::get<state::PutKeyValue>(state::protection_command(cluster.id, protection)).pair;
   return ClusterChange{
-      {state::protection_command(cluster.id, protection)},
+      {state::PutKeyValue{.pair = changed, .is_conditional = true, .expected = row.value}},
       "is recovered automatically" + (durability.empty() ? "" : ", with durability " + durability) +
           (protection.auto_rebuild ? "; old masters are rebuilt" : "") +
           (protection.auto_rewind ? "; old masters are rewound, but not copied" : "") +
           (alone > 0 ? "; a master without replicas commits alone after " + std::to_string(alone) + " s" : "")};
 }
 
-PlannedChange plan_unprotect(const Call& call, const RequestContext& context, const topology::Cluster& cluster) {
+PlannedChange plan_unprotect(const Call& call, const RequestContext& context, const topology::Cluster& cluster,
+                             const state::KeyValue& /*row*/) {
   if (call.settings->is_protected_by_entry(cluster)) {
     return ClusterChange{{state::unprotection_command(cluster.id, requester_of(context)),
                           record_protection(cluster.id, Protection::acknowledged)},
@@ -87,7 +94,8 @@ PlannedChange plan_unprotect(const Call& call, const RequestContext& context, co
   return change;
 }
 
-PlannedChange plan_pause(const Call& /*call*/, const RequestContext& context, const topology::Cluster& cluster) {
+PlannedChange plan_pause(const Call& /*call*/, const RequestContext& context, const topology::Cluster& cluster,
+                         const state::KeyValue& /*row*/) {
   const std::string reason(without_blanks_around(query_value(context, "reason")));
   const auto& text = query_value(context, "duration");
   const auto duration = parse_simple_duration(text.empty() ? "1h" : text);
@@ -100,7 +108,8 @@ PlannedChange plan_pause(const Call& /*call*/, const RequestContext& context, co
                        "is paused until " + topology::timestamp(pause.ends_at) + " UTC: " + reason};
 }
 
-PlannedChange plan_resume(const Call& /*call*/, const RequestContext& /*context*/, const topology::Cluster& cluster) {
+PlannedChange plan_resume(const Call& /*call*/, const RequestContext& /*context*/, const topology::Cluster& cluster,
+                          const state::KeyValue& /*row*/) {
   return ClusterChange{{state::pause_command(cluster.id, std::nullopt)}, "is not paused"};
 }
 
@@ -112,19 +121,35 @@ asio::awaitable<Reply> change_cluster(const ApiServices& services, RequestContex
     co_return Reply::rejected(index.error());
   }
   const auto& cluster = call.topology->cluster(*index);
-  auto planned = plan(call, context, cluster);
-  if (auto* const refused = std::get_if<Reply>(&planned)) {
-    co_return std::move(*refused);
+  // Each refusal means that another request has succeeded.
+  constexpr int most_attempts = 32;
+  for (int attempt = 0; attempt < most_attempts; ++attempt) {
+    const auto key = state::protection_key(cluster.id);
+    const auto stored = co_await services.operators.stored_value(key);
+    if (!stored) {
+      co_return Reply::unavailable(stored.error());
+    }
+    auto planned = plan(call, context, cluster, {key, stored->value_or("")});
+    if (auto* const refused = std::get_if<Reply>(&planned)) {
+      co_return std::move(*refused);
+    }
+    auto commands = std::move(std::get<ClusterChange>(planned).commands);
+    const auto message = "Cluster " + cluster.alias + " " + std::get<ClusterChange>(planned).outcome;
+    commands.push_back(cluster_audit_line(call, name, cluster, message));
+    const auto recorded = co_await services.fleet.recorded();  // the next leader must know the cluster by this id
+    if (!recorded) {
+      co_return Reply::unconfirmed(recorded.error());
+    }
+    const auto applied = co_await apply_protection_change(services, std::move(commands));
+    if (!applied) {
+      co_return Reply::unconfirmed(applied.error());
+    }
+    if (applied->front().outcome != state::Outcome::refused) {
+      co_return Reply::done(message, json_text(cluster.alias));
+    }
   }
-  auto commands = std::move(std::get<ClusterChange>(planned).commands);
-  const auto message = "Cluster " + cluster.alias + " " + std::get<ClusterChange>(planned).outcome;
-  commands.push_back(cluster_audit_line(call, name, cluster, message));
-  const auto recorded = co_await services.fleet.recorded();  // the next leader must know the cluster by this id
-  if (!recorded) {
-    co_return Reply::unconfirmed(recorded.error());
-  }
-  const auto applied = co_await apply_protection_change(services, std::move(commands));
-  co_return applied ? Reply::done(message, json_text(cluster.alias)) : Reply::unconfirmed(applied.error());
+  co_return Reply::failure(ControlErrc::refused,
+                           "other requests keep changing the protection of " + cluster.alias + "; nothing was done");
 }
 
 }  // namespace

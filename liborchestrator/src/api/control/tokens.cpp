@@ -68,22 +68,27 @@ asio::awaitable<Reply> create_api_token(const ApiServices& services, RequestCont
   const auto secret = std::string(http::api_token_prefix) + token->name + "_" + new_random_text();
   token->digest = digest_of(secret);
   const auto row = api_token_row(*token);
+  const auto name_in_use = Reply::failure(
+      ControlErrc::refused, "API token " + token->name + " exists already; revoke it or choose another name");
+  // The read serves a group that is being upgraded, which ignores the command's condition.
   const auto existing = co_await services.operators.stored_value(row.key);
   if (!existing) {
     co_return Reply::unavailable(existing.error());
   }
   if (existing->has_value()) {
-    co_return Reply::failure(ControlErrc::refused,
-                             "API token " + token->name + " exists already; revoke it or choose another name");
+    co_return name_in_use;
   }
   std::vector<state::Command> commands;
-  commands.emplace_back(state::PutKeyValue{row});
+  commands.emplace_back(state::PutKeyValue{.pair = row, .is_conditional = true});
   commands.push_back(audit_line(call, "create-api-token", {},
                                 token->name + ", role: " + std::string(http::role_name(token->role)) +
                                     ", clusters: " + (token->clusters.empty() ? "all" : token->clusters)));
   const auto applied = co_await services.operators.apply(std::move(commands));
   if (!applied) {
     co_return Reply::unconfirmed(applied.error());
+  }
+  if (applied->front().outcome == state::Outcome::refused) {
+    co_return name_in_use;
   }
   auto reply = Reply::done("API token created; it is shown only once", json_text(secret));
   reply.report = R"({"Token":)" + reply.details + "}";
