@@ -1,7 +1,7 @@
 # Addresses, name resolution, connections, TLS contexts, HTTP and the ownership of coroutines. Internal:
 # installed because the static libraries need it, without its headers.
-add_library(orchestrator_net STATIC base64.cpp connect.cpp host_port.cpp http_connection.cpp resolve.cpp tasks.cpp tls.cpp
-  url.cpp)
+add_library(orchestrator_net STATIC base64.cpp connect.cpp host_port.cpp http_connection.cpp json_memory.cpp resolve.cpp
+  tasks.cpp tls.cpp url.cpp)
 add_library(orchestrator::net ALIAS orchestrator_net)
 orchestrator_configure_target(orchestrator_net)
 set_target_properties(orchestrator_net PROPERTIES EXPORT_NAME net)

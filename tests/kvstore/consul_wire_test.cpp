@@ -81,6 +81,14 @@ TEST_CASE("an answer that is not Consul's is refused") {
   CHECK_FALSE(decode_entries(std::string(10'000, '[')));
 }
 
+TEST_CASE("an answer whose values would need too much memory is too large") {
+  std::string numbers = "[0";
+  while (numbers.size() < 2'000'000) numbers += ",0";
+  numbers += "]";
+  CHECK(decode_entries(numbers).error().code == make_error_code(Errc::too_large));
+  CHECK(decode_results(R"({"Results":)" + numbers + "}").error().code == make_error_code(Errc::too_large));
+}
+
 TEST_CASE("a refused transaction is a conflict, or a missing permission when Consul says so") {
   const Refusal stale = decode_refusal(R"({"Results":null,"Errors":[{"OpIndex":0,"What":"index is stale"}]})");
   CHECK(stale.code == Errc::conflict);

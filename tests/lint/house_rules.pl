@@ -89,6 +89,15 @@ sub check_owners {
   }
 }
 
+# The parser may allocate 36 times the size of its text. The programs get only answers that the client has checked.
+sub check_json {
+  my ($code) = @_;
+  return if substr($file, length $ARGV[-1]) =~ m{^/?(?:tests|examples|apps|libnet)/};
+  while ($code =~ /\bjson::parse\(/g) {
+    report(line_at($code, $-[0]), 'json-parse', 'json::parse; use net::parse_json(), which limits the memory');
+  }
+}
+
 # A value after an option or a command of the client may be pasted into a shell. The names in the commands of libkvstore
 # are DNS labels, and remedy.hpp is a builder itself.
 sub check_commands {
@@ -125,6 +134,7 @@ sub check_file {
   check_name($file =~ m{([^/]+)$});
   check_text($text, $code);
   check_owners($code);
+  check_json($code);
   check_commands($text, $code);
   check_descriptions($code);
   return $text;

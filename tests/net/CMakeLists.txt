@@ -5,8 +5,9 @@ orchestrator_add_test(net_test LABELS unit
     connect_test.cpp
     host_port_test.cpp
     http_connection_test.cpp
+    json_test.cpp
     resolve_test.cpp
     tasks_test.cpp
     tls_test.cpp
     url_test.cpp
-  DEPENDS orchestrator::net OpenSSL::SSL)
+  DEPENDS orchestrator::net Boost::json OpenSSL::SSL)

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "net/base64.hpp"
+#include "net/json.hpp"
 #include "net/url.hpp"
 
 namespace kvstore::consul {
@@ -35,12 +36,18 @@ Error unexpected(const char* what) {
   return make_error(Errc::protocol_error, std::string("the answer is not Consul's: ") + what);
 }
 
+Result<json::value> parse_answer(const std::string& body) {
+  auto document = net::parse_json(body);
+  if (document) return std::move(*document);
+  if (document.error() == net::json_too_dense()) return make_error(Errc::too_large, document.error().message());
+  return unexpected("it is not JSON");
+}
+
 Result<json::array> parse_array(const std::string& body) {
-  boost::system::error_code error;
-  json::value document = json::parse(body, error);
-  if (error) return unexpected("it is not JSON");
-  if (!document.is_array()) return unexpected("it is not a list");
-  return std::move(document.get_array());
+  auto document = parse_answer(body);
+  if (!document) return document.error();
+  if (!document->is_array()) return unexpected("it is not a list");
+  return std::move(document->get_array());
 }
 
 // 0 if there is none.
@@ -116,7 +123,6 @@ Result<std::vector<Entry>> decode_entries(const std::string& body) {
   auto items = parse_array(body);
   if (!items) return items.error();
   std::vector<Entry> entries;
-  entries.reserve(items->size());
   for (const json::value& item : *items) {
     auto entry = decode_entry(item);
     if (!entry) return entry.error();
@@ -126,9 +132,9 @@ Result<std::vector<Entry>> decode_entries(const std::string& body) {
 }
 
 Result<std::vector<Entry>> decode_results(const std::string& body) {
-  boost::system::error_code error;
-  const json::value document = json::parse(body, error);
-  const json::object* object = error ? nullptr : document.if_object();
+  const auto document = parse_answer(body);
+  if (!document) return document.error();
+  const json::object* object = document->if_object();
   const json::value* results = object != nullptr ? object->if_contains("Results") : nullptr;
   if (results == nullptr || !(results->is_array() || results->is_null())) return unexpected("it has no results");
   std::vector<Entry> entries;
@@ -155,18 +161,16 @@ Result<std::vector<std::string>> decode_datacenters(const std::string& body) {
 }
 
 bool is_committed(const std::string& body) {
-  boost::system::error_code error;
-  const json::value document = json::parse(body, error);
-  const json::object* object = error ? nullptr : document.if_object();
+  const json::value document = net::parse_json_or_null(body);
+  const json::object* object = document.if_object();
   if (object == nullptr || !object->contains("Results")) return false;
   const json::value* errors = object->if_contains("Errors");
   return errors == nullptr || errors->is_null();
 }
 
 Refusal decode_refusal(const std::string& body) {
-  boost::system::error_code error;
-  const json::value document = json::parse(body, error);
-  const json::object* object = error ? nullptr : document.if_object();
+  const json::value document = net::parse_json_or_null(body);
+  const json::object* object = document.if_object();
   const json::value* errors = object != nullptr ? object->if_contains("Errors") : nullptr;
   if (errors == nullptr || !errors->is_array() || errors->get_array().empty()) return {Errc::conflict, one_line(body)};
   Refusal refusal;

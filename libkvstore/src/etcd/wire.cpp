@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "net/base64.hpp"
+#include "net/json.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::etcd {
@@ -94,11 +95,11 @@ Error unexpected(const char* what) {
 }
 
 Result<json::object> parse_object(std::string_view body) {
-  boost::system::error_code error;
-  json::value document = json::parse(body, error);
-  if (error) return unexpected("it is not JSON");
-  if (!document.is_object()) return unexpected("it is not an object");
-  return std::move(document.get_object());
+  auto document = net::parse_json(body);
+  if (document.error() == net::json_too_dense()) return make_error(Errc::too_large, document.error().message());
+  if (!document) return unexpected("it is not JSON");
+  if (!document->is_object()) return unexpected("it is not an object");
+  return std::move(document->get_object());
 }
 
 Result<Entry> decode_entry(const json::value& value) {

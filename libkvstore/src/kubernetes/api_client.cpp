@@ -5,13 +5,14 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 #include <charconv>
 #include <fstream>
 #include <iomanip>
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/json.hpp"
 #include "net/url.hpp"
 #include "one_line.hpp"
 
@@ -51,8 +52,11 @@ Result<json::value> decode_answer(const net::HttpResponse& response, const net::
   const bool is_watch = is_success && request.is_enough;
   if (is_watch && response.body.empty()) return json::value();
   const std::string_view body = response.body;
-  boost::system::error_code error;
-  json::value answer = json::parse(is_watch ? body.substr(0, body.find('\n')) : body, error);
+  auto parsed = net::parse_json(is_watch ? body.substr(0, body.find('\n')) : body);
+  if (is_success && parsed.error() == net::json_too_dense()) {
+    return make_error(effect == Effect::write ? Errc::outcome_unknown : Errc::too_large, parsed.error().message());
+  }
+  json::value answer = parsed ? std::move(*parsed) : json::value();
   if (is_success && answer.is_object()) return answer;
   const std::string message = text_at(answer, "/message");
   return make_error(code_of(response.status, effect),

@@ -4,12 +4,13 @@
 #include <openssl/crypto.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 #include <cctype>
 #include <exception>
 
 #include "api/access_token.hpp"
 #include "configuration/pattern.hpp"
+#include "net/json.hpp"
 #include "shared/json_writer.hpp"
 
 namespace orchestrator::api {
@@ -33,7 +34,7 @@ state::KeyValue api_token_row(const ApiToken& token) {
 
 std::optional<ApiToken> parse_api_token_row(const state::KeyValue& row) {
   try {
-    const auto value = boost::json::parse(row.value);
+    const auto value = net::parse_json(row.value).value();
     const auto text = [&](const char* name) { return std::string(value.at(name).as_string()); };
     const auto time = [&](const char* name) {
       return std::chrono::sys_seconds(std::chrono::seconds(value.at(name).as_int64()));

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "api/group_findings.hpp"
+#include "net/json.hpp"
 #include "wire/write.hpp"
 
 namespace orchestrator::api {
@@ -98,11 +99,10 @@ std::string group_status_json(const GroupStatus& group) {
 }
 
 std::optional<GroupStatus> parse_group_status(std::string_view text) {
-  boost::system::error_code code;
-  const auto value = json::parse(text, code);
+  const auto value = net::parse_json_or_null(text);
   GroupStatus group;
   group.advertise = text_field(value, "RaftAdvertise");
-  if (code || group.advertise.empty()) return std::nullopt;
+  if (group.advertise.empty()) return std::nullopt;
   group.leader = text_field(value, "Leader");
   if (const auto* members = field(value, "Members").if_array()) {
     for (const auto& entry : *members) group.members.push_back(member_from(entry));

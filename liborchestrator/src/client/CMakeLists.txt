@@ -12,7 +12,7 @@ orchestrator_configure_public(orchestrator_control control client.hpp control.hp
 set_target_properties(orchestrator_control PROPERTIES OUTPUT_NAME orchestrator_client)
 target_link_libraries(orchestrator_control
   PUBLIC orchestrator::boost topology::core
-  PRIVATE orchestrator_transport Boost::json)
+  PRIVATE orchestrator_transport orchestrator::net Boost::json)
 
 # Released programs name this target, and may rely on getting topology::recovery with it.
 add_library(orchestrator_client INTERFACE)

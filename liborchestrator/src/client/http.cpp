@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "net/http_connection.hpp"
+#include "net/json_memory.hpp"
 #include "shared/http_encoding.hpp"
 
 namespace orchestrator::client {
@@ -137,6 +138,11 @@ asio::awaitable<void> exchange(Attempt& attempt, Connection& idle, net::Deadline
   auto answer = co_await connection->exchange(attempt.message, limit, deadline);
   if (!answer && is_reused && (answer.error().cause == Cause::ended || answer.error().cause == Cause::broken)) {
     attempt.outcome = HttpFailure{reason_of(answer.error()), Delivery::not_sent, true};  // it may be repeated
+    co_return;
+  }
+  // The programs parse the answers themselves.
+  if (answer && !net::json_fits_in_memory(answer->body)) {
+    attempt.outcome = HttpFailure{net::json_too_dense().message(), Delivery::maybe_sent};
     co_return;
   }
   if (answer) {

@@ -1,17 +1,18 @@
 // Offers the decoders of Control to the callers of raw routes.
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 
 #include "client/results.hpp"
+#include "net/json.hpp"
 #include "orchestrator/client.hpp"
 
 namespace orchestrator {
 
 template <class T>
 ControlResult<T> parse_result(std::string_view json) try {
-  boost::json::parse_options parsing;
-  parsing.allow_invalid_utf8 = true;
+  const auto parsed = net::parse_json(json, {.allow_invalid_utf8 = true});
+  if (!parsed) return ControlError{ControlErrc::invalid_argument, parsed.error().message()};
   T result;
-  client::decode(boost::json::parse(json, {}, parsing), result);
+  client::decode(*parsed, result);
   return result;
 } catch (const std::exception&) {
   return ControlError{ControlErrc::invalid_argument, "a member is missing or of another type"};

@@ -2,9 +2,10 @@
 #include "client/results.hpp"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 
 #include "client/fields.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -81,10 +82,7 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   if (const auto* const failure = std::get_if<HttpFailure>(&outcome)) return error_of(request, *failure);
   const auto& answer = std::get<HttpAnswer>(outcome);
   if (request.form == ControlRequest::Form::bytes && answer.status == 200) return json::value(answer.body);
-  json::parse_options parsing;
-  parsing.allow_invalid_utf8 = true;
-  boost::system::error_code ignored;  // the body is null then
-  auto body = json::parse(answer.body, ignored, {}, parsing);
+  auto body = net::parse_json_or_null(answer.body, {.allow_invalid_utf8 = true});
   if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "ERROR") {
     // The legacy API has one status for all errors.
     const auto text = text_at(body, "Message");

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "net/json.hpp"
+
 namespace orchestrator {
 namespace {
 
@@ -20,9 +22,8 @@ std::size_t end_of_string(std::string_view text, std::size_t offset) {
 }
 
 std::string decode(std::string_view token) {
-  boost::system::error_code error;
-  const auto value = boost::json::parse(boost::json::string_view(token.data(), token.size()), error);
-  return !error && value.is_string() ? std::string(std::string_view(value.get_string())) : std::string(token);
+  const auto value = net::parse_json_or_null(token);
+  return value.is_string() ? std::string(std::string_view(value.get_string())) : std::string(token);
 }
 
 }  // namespace

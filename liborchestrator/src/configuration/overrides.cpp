@@ -8,6 +8,7 @@
 #include <boost/json.hpp>
 
 #include "configuration/key.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator {
 
@@ -28,7 +29,7 @@ void Overrides::print(boost::json::object& entry) const {
   for (const auto* key : keys) {
     std::string text;
     key->field.print(*values, text);
-    entry[key->name] = boost::json::parse(text, {}, {.allow_invalid_utf8 = true});
+    entry[key->name] = net::parse_json(text, {.allow_invalid_utf8 = true}).value();
   }
 }
 

@@ -11,6 +11,7 @@
 
 #include "configuration/json_places.hpp"
 #include "configuration/key.hpp"
+#include "net/json.hpp"
 #include "orchestrator/detail/text.hpp"
 #include "topology/detail/ascii.hpp"
 #include "topology/text.hpp"
@@ -70,9 +71,10 @@ std::string with_valid_utf8(std::string_view text) {
 }
 
 bool is_same_value(const MemberPlace& one, const MemberPlace& other) {
-  boost::system::error_code error;
-  const auto parsed = [&error](std::string_view text) { return json::parse({text.data(), text.size()}, error); };
-  return one.value == other.value || (parsed(one.value) == parsed(other.value) && !error);
+  if (one.value == other.value) return true;
+  const auto first = net::parse_json(one.value);
+  const auto second = net::parse_json(other.value);
+  return first && second && *first == *second;
 }
 
 // What a value is when the key is as good as not given: "", 0 or false.
@@ -131,7 +133,11 @@ class FileReader {
       report(Severity::error, {}, 0, "the file is empty; it has to hold a JSON object, {} at least");
       return std::nullopt;
     }
-    json::parser parser;
+    if (!net::json_fits_in_memory(text_)) {
+      report(Severity::error, {}, 0, net::json_too_dense().message());
+      return std::nullopt;
+    }
+    json::parser parser;  // unlike net::parse_json(), it tells where an error is
     boost::system::error_code error;
     const auto offset = parser.write_some(text_.data(), text_.size(), error);
     if (error) {

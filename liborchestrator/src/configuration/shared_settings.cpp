@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "configuration/key.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator {
 namespace {
@@ -45,7 +46,7 @@ SettingDigests shared_settings(const Configuration& configuration) {
           continue;
         std::string text;
         key.field.print(configuration, text);
-        auto value = json::parse(text, {}, {.allow_invalid_utf8 = true});
+        auto value = net::parse_json(text, {.allow_invalid_utf8 = true}).value();
         leave_shared_part(key.name, value);
         text = json::serialize(value);
         boost::crc_32_type sum;

@@ -13,6 +13,7 @@
 #include "client/fields.hpp"
 #include "configuration/address.hpp"
 #include "http/url_prefix.hpp"
+#include "net/json.hpp"
 #include "node/api_settings.hpp"
 #include "settings/raft_addresses.hpp"
 
@@ -83,9 +84,9 @@ ServerAnswer ask_server(const Configuration& configuration, const std::string& p
             fmt::format("no answer at {}: {}", socket.empty() ? address.authority() : socket,
                         std::get<http::NoAnswer>(answer).cause)};
   }
-  boost::system::error_code code;
-  ServerAnswer result{response->status, json::parse(response->body, code), ""};
-  if (response->status != 200 || code) {
+  auto body = net::parse_json(response->body);
+  ServerAnswer result{response->status, body ? std::move(*body) : json::value(), ""};
+  if (response->status != 200 || !body) {
     const auto message = client::text_at(result.body, "Message");
     result.error = message.empty() ? fmt::format("{} answers {} with status {} and no JSON", address.authority(), path,
                                                  response->status)

@@ -77,7 +77,7 @@ bool is_one_user(uid_t id) {
 
 // A container's runtime publishes a port by connecting to it from inside, as the container's root or as the user who
 // has created the namespace; with Podman's --userns=keep-id, that is the node's user. Sources:
-// NS_GET_OWNER_UID(2const), and containers/podman#8193.
+// NS_GET_OWNER_UID(2const), and rootless-containers/rootlesskit#155.
 bool may_be_port_forwarder(uid_t id) {
   return !user_namespace().maps_all_users && (id == 0 || id == user_namespace().creator.value_or(id));
 }

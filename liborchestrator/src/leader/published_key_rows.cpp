@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "leader/published_keys.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator {
 namespace {
@@ -57,7 +58,7 @@ bool PublishedKeys::load(const std::string& name, const std::string& value) {
     return true;
   }
   try {
-    const auto row = json::parse(value);
+    const auto row = net::parse_json(value).value();
     Entry entry{text_at(row, "cluster"),
                 {text_at(row, "hostname"), json::value_to<std::uint16_t>(row.at("port"))},
                 text_at(row, "server_uuid"),

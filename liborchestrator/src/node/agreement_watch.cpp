@@ -8,6 +8,7 @@
 
 #include "http/forwarding.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/json.hpp"
 #include "node/api_settings.hpp"
 #include "node/embedded_ports.hpp"
 
@@ -26,8 +27,7 @@ std::optional<std::string> text_in(const boost::json::value& document, const std
 }
 
 boost::json::value parsed_or_null(std::string_view text) {
-  boost::system::error_code ignored;
-  return boost::json::parse(text, ignored, {}, {.allow_invalid_utf8 = true});
+  return net::parse_json_or_null(text, {.allow_invalid_utf8 = true});
 }
 
 }  // namespace

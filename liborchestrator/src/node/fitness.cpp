@@ -3,6 +3,8 @@
 
 #include <boost/json.hpp>
 
+#include "net/json.hpp"
+
 namespace orchestrator {
 
 namespace {
@@ -36,7 +38,7 @@ std::string fitness_json(const Fitness& fitness) {
 
 std::optional<Fitness> parse_fitness(std::string_view text) {
   try {
-    const auto value = boost::json::parse(text);
+    const auto value = net::parse_json(text).value();
     Fitness fitness{.can_write = value.at("CanWrite").as_bool()};
     if (const auto& stores = value.at("LostStores"); !stores.is_null())
       fitness.lost_stores = stores.to_number<std::size_t>();

@@ -5,11 +5,12 @@
 
 #include <algorithm>
 #include <boost/asio/write.hpp>
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 
 #include "logging/log.hpp"
 #include "net/as_result.hpp"
 #include "net/connect.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator {
 
@@ -27,7 +28,7 @@ std::string GraphiteSender::lines() const {
     path.replace(at, placeholder.size(), host);
   }
   const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-  const auto figures = boost::json::parse(figures_());
+  const auto figures = net::parse_json(figures_()).value();
   std::string text;
   for (const auto& figure : figures.as_object()) {
     const std::string_view name = figure.key();

@@ -22,6 +22,7 @@
 #include "api/legacy/api.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/json.hpp"
 #include "settings/group_settings.hpp"
 #include "shared/http_encoding.hpp"
 
@@ -90,9 +91,8 @@ http::Result<std::string> ask_locally(const std::filesystem::path& socket, const
   if (with->code) {
     return http::Error{with->code, "no server of this configuration can be asked at " + socket.string()};
   }
-  error_code code;
-  const auto envelope = json::parse(with->answer.body(), code);
-  if (code || text_of(envelope, "Code") != "OK") {
+  const auto envelope = net::parse_json_or_null(with->answer.body());
+  if (text_of(envelope, "Code") != "OK") {
     const auto message = text_of(envelope, "Message");
     return http::Error{std::make_error_code(std::errc::operation_canceled),
                        message.empty() ? "the server's answer cannot be understood" : message};

@@ -10,6 +10,7 @@
 #include "configuration/address.hpp"
 #include "configuration/certificate_files.hpp"
 #include "configuration/key.hpp"
+#include "net/json.hpp"
 #include "setup/certificates.hpp"
 #include "shared/durable_file.hpp"
 #include "topology/detail/instance_name.hpp"
@@ -204,8 +205,7 @@ std::string without_passwords(json::object keys) {
 // Null if the file is missing or is not JSON.
 json::value json_in(const fs::path& path) {
   const auto text = content_of(path);
-  boost::system::error_code ignored;
-  return json::parse(text.substr(std::min(text.find('{'), text.size())), ignored);
+  return net::parse_json_or_null(text.substr(std::min(text.find('{'), text.size())));
 }
 
 // A node accepts a key in either case, and under its older names.

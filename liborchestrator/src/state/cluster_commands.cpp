@@ -5,6 +5,8 @@
 
 #include <boost/json.hpp>
 
+#include "net/json.hpp"
+
 namespace orchestrator::state {
 namespace {
 
@@ -49,7 +51,7 @@ Command pause_command(const std::string& cluster, const std::optional<Annotation
 }
 
 void add_cluster_command(Annotations& annotations, const KeyValue& row) try {
-  const auto value = boost::json::parse(row.value, {}, {.allow_invalid_utf8 = true});
+  const auto value = net::parse_json(row.value, {.allow_invalid_utf8 = true}).value();
   const auto text = [&](const char* name) { return std::string(value.at(name).as_string()); };
   if (text("kind") == "protect") {
     annotations.protections[text("cluster")] = {static_cast<topology::Durability>(value.at("durability").as_int64()),

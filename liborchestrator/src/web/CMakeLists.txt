@@ -36,4 +36,4 @@ add_library(orchestrator_web STATIC web_pages.cpp
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp" PROPERTIES
   OBJECT_DEPENDS "${asset_files}" SKIP_UNITY_BUILD_INCLUSION ON)
 orchestrator_configure_part(orchestrator_web)
-target_link_libraries(orchestrator_web PUBLIC orchestrator_api PRIVATE Boost::json)
+target_link_libraries(orchestrator_web PUBLIC orchestrator_api PRIVATE orchestrator::net Boost::json)

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "net/json.hpp"
 #include "topology/binlog_coordinates.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/replication_channel.hpp"
@@ -133,10 +134,8 @@ template <class Type>
 template <class Type>
 [[nodiscard]] Result<Type> from_text(std::string_view text) {
   try {
-    boost::json::parse_options options;
-    options.allow_invalid_utf8 = true;
     Type value;
-    read(boost::json::parse(text, {}, options), value);
+    read(net::parse_json(text, {.allow_invalid_utf8 = true}).value(), value);
     return value;
   } catch (const std::exception& error) {
     return make_error(Errc::parse_error, error.what());

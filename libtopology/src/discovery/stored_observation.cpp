@@ -1,7 +1,6 @@
 // Writes and reads stored observations by the list of their fields.
 #include "topology/stored_observation.hpp"
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "discovery/stored_fields.hpp"
+#include "net/json.hpp"
 
 namespace topology {
 namespace {
@@ -205,11 +205,9 @@ std::string to_stored(const Observation& observation) {
 }
 
 Result<StoredObservation> from_stored(std::string_view text) {
-  json::parse_options options;
-  options.allow_invalid_utf8 = true;  // servers' texts come in any character set
-  boost::system::error_code code;
-  const auto value = json::parse(json::string_view(text.data(), text.size()), code, {}, options);
-  const auto* record = code ? nullptr : value.if_object();
+  // The texts of servers come in any character set.
+  const auto value = net::parse_json_or_null(text, {.allow_invalid_utf8 = true});
+  const auto* record = value.if_object();
   const auto* warnings = record == nullptr ? nullptr : record->if_contains("warnings");
   if (warnings == nullptr) {
     return make_error(Errc::parse_error, "it is not in the form of a stored observation");

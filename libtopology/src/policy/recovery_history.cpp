@@ -2,13 +2,13 @@
 #include "policy/recovery_history.hpp"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 #include <boost/system/error_code.hpp>
 #include <optional>
 #include <utility>
 
 #include "core/format.hpp"
+#include "net/json.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
@@ -30,9 +30,8 @@ std::optional<JournalEntry> entry_of(const RecoveryStep& step) {
     return std::nullopt;
   }
   JournalEntry entry{.step = *parsed, .message = step.message};
-  boost::system::error_code error;
-  const auto facts = json::parse(step.record, error);
-  if (error || !facts.is_object()) {
+  const auto facts = net::parse_json_or_null(step.record);
+  if (!facts.is_object()) {
     return entry;
   }
   for (const auto& [name, value] : facts.get_object()) {

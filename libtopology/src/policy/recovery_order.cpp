@@ -2,13 +2,13 @@
 #include "policy/recovery_order.hpp"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <string_view>
 #include <utility>
 
 #include "core/format.hpp"
+#include "net/json.hpp"
 #include "topology/detail/shell_command.hpp"
 
 namespace topology::supervisor {
@@ -40,8 +40,7 @@ RecoveryStep order_remark(const Recovery& recovery, const RecoveryOrder& order) 
 
 RecoveryOrder read_order(const std::vector<RecoveryStep>& steps) {
   const auto step = std::ranges::find(steps, order_step, &RecoveryStep::name);
-  boost::system::error_code error;
-  auto value = step == steps.end() ? boost::json::value() : boost::json::parse(step->record, error);
+  auto value = step == steps.end() ? boost::json::value() : net::parse_json_or_null(step->record);
   if (!value.is_object()) {
     return {};
   }

@@ -1,7 +1,6 @@
 // The keys are written like those of the legacy interface, which has no certificates.
 #include "topology/detail/certificate_json.hpp"
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
@@ -9,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "net/json.hpp"
 #include "topology/text.hpp"
 
 namespace topology::recovery {
@@ -190,9 +190,8 @@ std::string verdicts_json(const std::vector<InstanceVerdict>& verdicts) {
 }
 
 Result<Certificate> read_certificate(std::string_view text) {
-  boost::system::error_code code;
-  const auto value = json::parse(json::string_view(text.data(), text.size()), code);
-  const Fields fields(code ? nullptr : &value);
+  const auto value = net::parse_json(text);
+  const Fields fields(value ? &*value : nullptr);
   const auto verdict = parse_certificate_verdict(fields.text("Verdict"));
   auto successor_set = set_of(fields.text("SuccessorSet"));
   auto missing = set_of(fields.text("Missing"));

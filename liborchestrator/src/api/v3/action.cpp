@@ -1,10 +1,11 @@
 // What all actions of /api/v3/ demand of a request, and what they answer.
 #include "api/v3/action.hpp"
 
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 
 #include "api/envelope.hpp"
 #include "http/problem.hpp"
+#include "net/json.hpp"
 #include "shared/json_writer.hpp"
 #include "topology/detail/ascii.hpp"
 
@@ -28,9 +29,8 @@ std::optional<http::Response> refusal_of_action(const http::Request& request) {
 }
 
 std::optional<std::vector<std::string>> texts_of(const std::string& body, const std::vector<std::string>& names) {
-  boost::system::error_code code;
-  const auto value = boost::json::parse(body, code);
-  const auto* const object = code ? nullptr : value.if_object();
+  const auto value = net::parse_json_or_null(body);
+  const auto* const object = value.if_object();
   if (object == nullptr) {
     return std::nullopt;
   }

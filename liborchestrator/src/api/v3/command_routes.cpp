@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/join.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "api/reply_json.hpp"
 #include "api/v3/action.hpp"
 #include "http/problem.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator::web {
 namespace {
@@ -185,6 +185,10 @@ asio::awaitable<Response> with_body_fields(const CommandRoute& action, const htt
   if (auto refused = refusal_of_action(context.request)) {
     co_return std::move(*refused);
   }
+  const auto parsed = net::parse_json(context.request.body);
+  if (parsed.error() == net::json_too_dense()) {
+    co_return problem(413, parsed.error().message());
+  }
   const auto parameters = texts_of(context.request.body, action.parameters);
   const auto options = texts_of(context.request.body, action.options);
   if (!parameters || !options) {
@@ -196,7 +200,7 @@ asio::awaitable<Response> with_body_fields(const CommandRoute& action, const htt
   for (std::size_t at = 0; at < options->size(); ++at) {
     context.request.query[action.options[at]] = (*options)[at];
   }
-  const auto body = json::parse(context.request.body);
+  const auto& body = parsed.value();
   if (const auto error = unknown_field(action, body.as_object()); !error.empty()) {
     co_return problem(400, error);
   }

@@ -2,8 +2,8 @@
 #include "api/v3/operation_routes.hpp"
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
 
 #include "api/control/confirmation.hpp"
 #include "api/control/operation_order.hpp"
@@ -11,6 +11,7 @@
 #include "api/reply_json.hpp"
 #include "api/v3/action.hpp"
 #include "http/problem.hpp"
+#include "net/json.hpp"
 
 namespace orchestrator::web {
 
@@ -21,9 +22,8 @@ topology::Result<http::Query> operation_options(const std::string& body) {
   constexpr std::array<std::string_view, 3> flags{"dryRun", "force", "acceptDataLoss"};
   constexpr std::array<std::string_view, 8> texts{"allow", "value", "channel",          "pattern",
                                                   "tag",   "id",    "expectedTopology", "expectedMaster"};
-  boost::system::error_code error;
-  const auto value = boost::json::parse(body, error);
-  if (error || !value.is_object()) {
+  const auto value = net::parse_json_or_null(body);
+  if (!value.is_object()) {
     return topology::make_error(topology::Errc::parse_error, "The body must be a JSON object");
   }
   http::Query options;
