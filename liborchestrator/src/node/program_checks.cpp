@@ -1,6 +1,7 @@
 // Turns the findings of the group and the errors of the hooks into readiness points.
 #include "node/program_checks.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "api/group_findings.hpp"
@@ -71,6 +72,7 @@ ProgramChecks::ProgramChecks(const boost::asio::any_io_executor& executor, const
 
 boost::asio::awaitable<ProgramReadiness> ProgramChecks::check(api::GroupStatus group) {
   ProgramReadiness program;
+  program.has_other_voters = std::ranges::count_if(group.members, &api::MemberStatus::is_voter) > 1;
   add_quorum(program, group);
   std::vector<HookList> lists;
   for (const auto moment : examined_moments) {

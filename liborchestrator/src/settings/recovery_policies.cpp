@@ -293,7 +293,6 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.detection_hooks_can_veto = from.detection_hooks_can_veto;
   policy.co_master_must_promote_other_co_master = from.co_master_must_promote_other_co_master;
   policy.injects_pseudo_gtid = configuration.pseudo_gtid.automatic;
-  policy.has_other_nodes = configuration.raft.enabled;
   policy.configuration_file = configuration.file;
   policy.durability = by_cluster(from.clusters, &ClusterEntry::durability);
   policy.rebuilds = by_cluster(from.clusters, &ClusterEntry::auto_rebuild);

@@ -74,7 +74,8 @@ void add_program(Points& points, const Node& master, const ReadinessFacts& facts
   std::ranges::copy(facts.program.points, std::back_inserter(points));
   if (facts.state_server && master.instance() != nullptr &&
       is_same_server(*facts.state_server, identity_of(*master.instance()))) {
-    points.push_back({facts.policy.has_other_nodes ? weakens : prevents, PointKind::state_on_master, master.key(),
+    const bool has_other_nodes = facts.policy.has_other_nodes || facts.program.has_other_voters;
+    points.push_back({has_other_nodes ? weakens : prevents, PointKind::state_on_master, master.key(),
                       "this node keeps its state database on it, and cannot record a recovery while it is down",
                       "use BackendDB sqlite, or a MySQLOrchestratorHost outside this cluster"});
   }

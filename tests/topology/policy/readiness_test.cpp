@@ -14,7 +14,6 @@ namespace topology::supervisor {
 namespace {
 
 using namespace std::chrono_literals;
-using topology::Instance;
 using topology_test::Fleet;
 using topology_test::key;
 
@@ -34,6 +33,7 @@ void use_gtid(Instance& instance) {
 // db1 with the replicas db2 and db3, and nothing to complain about.
 struct World {
   World() {
+    configuration.raft.enabled = true;  // a group of one
     fleet.add("db1", "", use_gtid).add("db2", "db1", use_gtid).add("db3", "db1", use_gtid);
     configuration.recovery.master_cluster_filters = {"*"};
     configuration.recovery.clusters = {{.match = "*", .durability = topology::Durability::lose}};

@@ -238,6 +238,7 @@ struct StoreHealth {
 struct ProgramReadiness {
   std::vector<ReadinessPoint> points{};
   std::vector<ReadinessPoint> takeover_blockers{};
+  bool has_other_voters = false;  // has the effect of the policy's has_other_nodes, and can change
 };
 
 // Whether the replica had been unreachable, or its receiver disconnected, for a while when its master was seen alive.
