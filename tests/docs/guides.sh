@@ -46,6 +46,11 @@ restore_on_orc2() {
   (cd orc2 && follow how-to/maintain.md Restore)
 }
 
+create_token() {
+  ORCHESTRATOR_TOKEN=$(cd single && orchestrator -config orchestrator.conf.json -c create-api-token -name root -role admin) &&
+    export ORCHESTRATOR_TOKEN
+}
+
 protect_cluster() {
   local page=how-to/protect.md
   follow $page '1. Read the plan'
@@ -54,6 +59,8 @@ protect_cluster() {
   mkdir single
   cp orchestrator.conf.json single
   start_node single
+  # Root of a user namespace needs a token; see security.md.
+  await create_token
   await_ready
   observe $page 'Check readiness'
 }
@@ -64,6 +71,7 @@ replace_node_with_group() {
   unset ORCHESTRATOR_CONFIG_FILE
   follow how-to/maintain.md 'Back up'
   crash single
+  unset ORCHESTRATOR_TOKEN
   restore_on_orc2
   for node in orc2 orc1 orc3; do start_node "$node"; done
   observe how-to/group.md 'Set up' 3

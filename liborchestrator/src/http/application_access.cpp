@@ -12,9 +12,7 @@ namespace {
 constexpr std::string_view how_to_identify =
     "act as root or as the node's user on its host, or use an API token, which root makes there with "
     "orchestrator -c create-api-token -name NAME -role ROLE (root of a rootless container needs one too). To admit "
-    "everybody, as the Go "
-    "program does, set "
-    "\"AuthenticationMethod\": \"none\"";
+    "everybody, as the Go program does, set \"AuthenticationMethod\": \"none\"";
 
 // Looking a cookie up costs a query, which pages and health checks do without.
 bool needs_identity(const Route& route) {
