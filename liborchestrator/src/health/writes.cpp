@@ -227,9 +227,13 @@ class WriteAssessment {
   // A master that rejects orchestrator's login is alive, and a failover could not fence it.
   [[nodiscard]] Remedy unreadable_master_remedy(unsigned error_number) const {
     constexpr unsigned host_is_blocked = 1129;
+    constexpr unsigned tls_failed = 2026;
     constexpr std::array access_denied{1044U, 1045U, 1130U, 1698U};
     if (error_number == host_is_blocked) {
       return {"unblock orchestrator's host on it with mysqladmin flush-hosts"};
+    }
+    if (error_number == tls_failed) {
+      return {"correct its TLS setup, or the MySQLTopologySSL settings"};
     }
     if (std::ranges::count(access_denied, error_number) > 0) {
       return {"check the password, the allowed hosts and the privileges of the MySQLTopologyUser account on it"};

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "mysql/certificate_check.hpp"
 #include "topology/mysql/connect_options.hpp"
 #include "topology/mysql/result_set.hpp"
 
@@ -26,6 +27,8 @@ enum class WithTls { no, if_offered, yes };
 struct ConnectAttempt {
   std::string host;  // an address, or a name when the certificate is checked against it
   WithTls tls = WithTls::no;
+  bool is_anonymous = false;  // it sends no password, so the library need not verify the certificate
+  std::shared_ptr<const CertificateCheck> check{};  // in scope during each call that may block
 };
 
 // One connection of a client library with non-blocking calls. Each start_… begins an operation; while the returned
@@ -68,15 +71,13 @@ class ClientConnection {
   [[nodiscard]] virtual std::string error_text() const = 0;
   // The connect has failed with ECONNREFUSED. False also when the library hides the cause.
   [[nodiscard]] virtual bool is_port_closed() const noexcept { return false; }
-  // The server's greeting has been read, and offers no TLS. Also after a connect that has failed.
-  [[nodiscard]] virtual bool lacks_tls() const noexcept = 0;
+  // Nothing until the server's greeting has been read. It stays known after a connect that has failed.
+  [[nodiscard]] virtual std::optional<bool> offers_tls() const noexcept = 0;
 
   // -1 when there is none.
   [[nodiscard]] virtual int socket() const noexcept = 0;
   [[nodiscard]] virtual std::string_view server_version() const noexcept = 0;
   [[nodiscard]] virtual std::string_view tls_cipher() const noexcept = 0;
-  // The SHA-256 digest of the server's public key if nothing has verified it, and the library shows it.
-  [[nodiscard]] virtual std::string tls_key() const { return {}; }
   [[nodiscard]] virtual std::uint64_t connection_id() const noexcept = 0;
 };
 

@@ -12,6 +12,7 @@
 
 #include "mysql/answer_pace.hpp"
 #include "mysql/client_library.hpp"
+#include "mysql/failed_handshakes.hpp"
 #include "topology/error.hpp"
 #include "topology/mysql/session.hpp"
 
@@ -49,11 +50,13 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] bool uses_old_address() const noexcept { return uses_old_address_; }
   [[nodiscard]] std::chrono::microseconds round_trip() const noexcept { return round_trip_; }
   [[nodiscard]] const ClientConnection* client() const noexcept { return client_.get(); }
+  [[nodiscard]] std::string tls_key() const { return verifies_chain(options_.tls) ? "" : check_->key(); }
   [[nodiscard]] const ConnectOptions& options() const noexcept { return options_; }
 
  private:
   [[nodiscard]] boost::asio::awaitable<Result<void>> connect_to(std::string host, WithTls tls, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<void>> connect_anyhow(WithTls tls, Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<void>> connect_anonymously(FailedHandshake last, Deadline deadline);
   using BlockingCall = std::function<WaitFor(ClientConnection&)>;
   [[nodiscard]] boost::asio::awaitable<Result<WaitFor>> start_connect(ConnectAttempt attempt, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<WaitFor>> call_blocking(BlockingCall call, Deadline deadline);
@@ -74,6 +77,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> read_results(Deadline deadline);
 
   [[nodiscard]] Error connect_error() const;
+  [[nodiscard]] std::optional<Error> tls_refusal() const;
   [[nodiscard]] Error statement_error(unsigned number) const;
   [[nodiscard]] Error lost(Ended how) const;
   void watch_socket();
@@ -83,6 +87,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   boost::asio::any_io_executor executor_;
   ConnectOptions options_;
   std::shared_ptr<ClientConnection> client_;  // null: dead
+  std::shared_ptr<CertificateCheck> check_;   // of the last attempt to connect
   boost::asio::posix::stream_descriptor descriptor_;
   boost::asio::steady_timer timer_;
   std::function<void()> lost_handler_;
@@ -98,6 +103,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   bool handshake_blocks_ = false;
   bool awaits_tcp_handshake_ = false;
   bool uses_old_address_ = false;
+  bool is_anonymous_ = false;  // during connect_anonymously()
   bool timer_armed_ = false;
   bool expired_ = false;
   std::uint64_t watch_number_ = 0;  // tells an outdated watch's handler from the current one's

@@ -10,6 +10,7 @@
 #include "core/error_numbers.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
+#include "mysql/failed_handshakes.hpp"
 #include "mysql/part_schedule.hpp"
 #include "mysql/probe_batch.hpp"
 #include "mysql/replica_list.hpp"
@@ -147,7 +148,8 @@ class InstanceProber::State {
     if (!next_settings_) {
       return;
     }
-    session_.reset();  // the statements are made when connecting
+    session_.reset();                // the statements are made when connecting
+    forget_failed_handshakes(key_);  // a reload ends the backoff
     settings_ = std::exchange(next_settings_, nullptr);
   }
 

@@ -8,8 +8,8 @@
 #include <openssl/x509.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
@@ -20,7 +20,10 @@
 #include "mysql/client_rows.hpp"
 #include "mysql/read_cache.hpp"
 #include "mysql/server_text.hpp"
-#include "mysql/unverified_tls.hpp"
+
+// Connector/C exports this for its trace plugins, but no installed header declares it (ma_pvio.c).
+extern "C" int ma_pvio_register_callback(my_bool registers, void (*callback)(int is_write, MYSQL* handle,
+                                                                             const unsigned char* data, size_t size));
 
 namespace topology::mysql {
 namespace {
@@ -54,10 +57,13 @@ void forget_tls_errors(WithTls tls) noexcept {
   }
 }
 
+void on_transfer(int is_write, MYSQL* handle, const unsigned char* data, std::size_t size);
+
 void initialise_library() {
   static std::once_flag once;
   std::call_once(once, [] {
     mysql_library_init(0, nullptr, nullptr);
+    ma_pvio_register_callback(1, on_transfer);
     MYSQL any{};
     mysql_init(&any);
     mysql_options(&any, MYSQL_OPT_NET_BUFFER_LENGTH, &packet_buffer_bytes);  // the library keeps it for the process
@@ -73,11 +79,21 @@ const char* or_null(const std::string& text) noexcept {
   return text.empty() ? nullptr : text.c_str();
 }
 
-// Connector/C 3.4.8 checks no certificate unless it also checks the name (ma_pvio_tls_verify_server_cert() in its
-// ma_tls.c). Versions 3.3 and 3.4.10 check the authority on its own.
-bool verifies_name(TlsMode mode) noexcept {
-  const auto version = mysql_get_client_version();
-  return mode == TlsMode::verify_identity || (mode == TlsMode::verify_ca && version >= 30400 && version < 30410);
+// Nothing while too little of the first packet has arrived, or if it is no greeting. The lower half of the capabilities
+// follows the version text, the connection id and 9 more bytes (MySQL client/server protocol,
+// "Protocol::HandshakeV10").
+std::optional<bool> greeting_offers_tls(std::string_view packet) noexcept {
+  constexpr std::size_t header_bytes = 4;
+  const auto byte = [&](std::size_t at) { return std::size_t{static_cast<unsigned char>(packet[at])}; };
+  if (packet.size() <= header_bytes || byte(header_bytes) != 10) {
+    return std::nullopt;
+  }
+  packet = packet.substr(header_bytes, byte(0) | (byte(1) << 8U) | (byte(2) << 16U));
+  const auto capabilities = std::min(packet.find('\0'), packet.size()) + 14;
+  if (capabilities + 2 > packet.size()) {
+    return std::nullopt;
+  }
+  return ((byte(capabilities + 1) << 8U) & CLIENT_SSL) != 0;
 }
 
 // The file of the system's authorities, where its directory has no hashed ones (HASH.0); otherwise "", since the whole
@@ -98,6 +114,9 @@ bool uses_openssl() noexcept {
   mariadb_get_infov(nullptr, MARIADB_TLS_LIBRARY, static_cast<void*>(&name));
   return std::string_view(name).starts_with("OpenSSL");
 }
+
+class MariadbConnection;
+thread_local MariadbConnection* connecting = nullptr;  // whose login this thread is running
 
 class MariadbConnection final : public ClientConnection {
  public:
@@ -124,7 +143,7 @@ class MariadbConnection final : public ClientConnection {
     attempt_ = attempt;
     forget_tls_errors(attempt_.tls);
     apply_options();
-    const UnverifiedTls scope(skips_verification_ ? &unverified_key_ : nullptr);
+    connecting = this;
     errno = 0;
     return finish_connect(
         begin(Operation::connect,
@@ -216,18 +235,7 @@ class MariadbConnection final : public ClientConnection {
   }
 
   bool has_more_results() const noexcept override { return mysql_more_results(handle()) != 0; }
-  // If TLS is requested, the library reports an error that the server sends instead of its greeting as error 2002, with
-  // the server's number in the text (tried on Connector/C 3.3.20). A server without a free connection would seem dead.
-  unsigned error_number() const noexcept override {
-    constexpr std::string_view introduction = "The authenticity of the following error cannot be verified: ";
-    auto number = mysql_errno(handle());
-    const std::string_view text = number == CR_CONNECTION_ERROR ? mysql_error(handle()) : "";
-    if (const auto at = text.find(introduction); at != std::string_view::npos) {
-      const auto rest = text.substr(at + introduction.size());
-      std::from_chars(rest.data(), rest.data() + rest.size(), number);
-    }
-    return number;
-  }
+  unsigned error_number() const noexcept override { return mysql_errno(handle()); }
   std::string error_text() const override { return as_utf8(mysql_error(handle())); }
   bool is_port_closed() const noexcept override { return is_port_closed_; }
 
@@ -239,18 +247,26 @@ class MariadbConnection final : public ClientConnection {
     return handle_.server_version == nullptr ? "" : handle_.server_version;
   }
 
-  bool lacks_tls() const noexcept override {
-    return handle_.server_capabilities != 0 && (handle_.server_capabilities & CLIENT_SSL) == 0;
-  }
+  std::optional<bool> offers_tls() const noexcept override { return offers_tls_; }
 
   std::string_view tls_cipher() const noexcept override {
     const char* cipher = mysql_get_ssl_cipher(handle());
     return cipher == nullptr ? "" : cipher;
   }
 
-  std::string tls_key() const override { return unverified_key_; }
-
   std::uint64_t connection_id() const noexcept override { return handle_.thread_id; }
+
+  // The library calls this after each read of a login, before it parses the bytes.
+  void on_received(const MYSQL* reader, std::string_view bytes) {
+    if (reader != &handle_ || offers_tls_) {
+      return;
+    }
+    offers_tls_ = greeting_offers_tls(greeting_.append(bytes));
+    if (offers_tls_) {
+      greeting_ = std::string();
+      apply_login_options(*offers_tls_ && attempt_.tls != WithTls::no);
+    }
+  }
 
  private:
   enum class Operation { none, connect, query, store_result, next_result, ping, close };
@@ -282,11 +298,10 @@ class MariadbConnection final : public ClientConnection {
     switch (operation_) {
       case Operation::none:
         return {};
-      case Operation::connect: {
-        const UnverifiedTls scope(skips_verification_ ? &unverified_key_ : nullptr);
+      case Operation::connect:
+        connecting = this;
         errno = 0;
         return finish_connect(begin(operation_, mysql_real_connect_cont(&connected_, &handle_, status)));
-      }
       case Operation::query:
         return begin(operation_, mysql_real_query_cont(&status_, &handle_, status));
       case Operation::store_result:
@@ -303,6 +318,7 @@ class MariadbConnection final : public ClientConnection {
 
   // The library leaves the socket in blocking mode, which TLS would then read in.
   WaitFor finish_connect(WaitFor wait) noexcept {
+    connecting = nullptr;
     is_port_closed_ = errno == ECONNREFUSED;  // tried on Connector/C 3.3.20; otherwise the caller tries the port
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
@@ -337,29 +353,38 @@ class MariadbConnection final : public ClientConnection {
       mysql_options(&handle_, MYSQL_INIT_COMMAND, "SET autocommit = 1");
     }
     mysql_options4(&handle_, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", options_.program_name.c_str());
-    const my_bool verify = verifies_name(options_.tls.mode) ? 1 : 0;
-    const my_bool enforce = attempt_.tls == WithTls::yes ? 1 : 0;
-    mysql_options(&handle_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
-    mysql_options(&handle_, MYSQL_OPT_SSL_ENFORCE, &enforce);
-    // The library checks before the login that a server proves who it is only when the name is verified, too.
-    if (options_.tls.mode != TlsMode::verify_identity) {
-      mysql_options(&handle_, MARIADB_OPT_RESTRICTED_AUTH, hashing_plugins);
+    const my_bool no = 0;
+    mysql_options(&handle_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);  // the default of 3.4 would request TLS
+    mysql_options(&handle_, MYSQL_OPT_SSL_ENFORCE, &no);
+    mysql_options(&handle_, MARIADB_OPT_RESTRICTED_AUTH, "-");  // no login before apply_login_options()
+  }
+
+  // TLS is requested only after the server has offered it. Otherwise the library would continue without TLS, and
+  // caching_sha2_password would still send the password in clear text (is_connection_secure() in caching_sha2_pw.c).
+  void apply_login_options(bool uses_tls) {
+    if (!uses_tls && attempt_.tls == WithTls::yes) {
+      return;
     }
-    if (attempt_.tls != WithTls::no) {
-      auto& tls = options_.tls;
-      const bool verified = tls.mode == TlsMode::verify_ca || tls.mode == TlsMode::verify_identity;
-      const bool has_authority = !tls.ca_file.empty() || !tls.ca_path.empty();
-      skips_verification_ = !verified && !has_authority && uses_openssl();
-      if (!has_authority && (verified || skips_verification_)) {
-        tls.ca_path = X509_get_default_cert_dir();  // without any the library would not verify the chain
-      }
-      if (!has_authority && verified) {
+    auto& tls = options_.tls;
+    const bool is_verified = uses_tls && !attempt_.is_anonymous && verifies_chain(tls);
+    mysql_options(&handle_, MARIADB_OPT_RESTRICTED_AUTH, is_verified && verifies_name(tls) ? nullptr : hashing_plugins);
+    if (!uses_tls) {
+      return;
+    }
+    // CertificateCheck needs OpenSSL. Without it, the library verifies the chain only together with the name.
+    const my_bool verify = is_verified && (verifies_name(tls) || !uses_openssl()) ? 1 : 0;
+    mysql_options(&handle_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
+    // Given no CA, the library parses the system's whole bundle, which takes far longer than the login. Given a
+    // directory, it loads only what a verification needs (ma_tls_set_certs() in its openssl.c).
+    if (tls.ca_file.empty() && tls.ca_path.empty() && (verifies_chain(tls) || uses_openssl())) {
+      if (verifies_chain(tls)) {
         static const std::string bundle = authority_bundle();
         tls.ca_file = bundle;
       }
-      mysql_ssl_set(&handle_, or_null(tls.key_file), or_null(tls.certificate_file), or_null(tls.ca_file),
-                    or_null(tls.ca_path), nullptr);
+      tls.ca_path = X509_get_default_cert_dir();
     }
+    mysql_ssl_set(&handle_, or_null(tls.key_file), or_null(tls.certificate_file), or_null(tls.ca_file),
+                  or_null(tls.ca_path), nullptr);
   }
 
   MYSQL handle_{};
@@ -368,9 +393,9 @@ class MariadbConnection final : public ClientConnection {
   MYSQL_RES* result_ = nullptr;
   int status_ = 0;
   bool is_port_closed_ = false;
-  bool skips_verification_ = false;
   bool rests_long_ = false;
-  std::string unverified_key_;
+  std::string greeting_;  // until it is understood
+  std::optional<bool> offers_tls_;
   std::size_t stack_bytes_ = 0;
   std::chrono::steady_clock::time_point last_query_ = std::chrono::steady_clock::now();
   std::uint64_t queries_ = 0;
@@ -378,6 +403,13 @@ class MariadbConnection final : public ClientConnection {
   ConnectOptions options_;
   ConnectAttempt attempt_;
 };
+
+// The library calls this for every connection of the process. A failed read has the size -1.
+void on_transfer(int is_write, MYSQL* handle, const unsigned char* data, std::size_t size) {
+  if (connecting != nullptr && is_write == 0 && static_cast<ssize_t>(size) > 0) {
+    connecting->on_received(handle, {reinterpret_cast<const char*>(data), size});
+  }
+}
 
 }  // namespace
 

@@ -52,6 +52,8 @@ const char* plugin_override() noexcept {
   return nullptr;
 }
 
+// The library follows the greeting by itself, and its plugins ask whether the connection is really encrypted
+// (is_secure_transport() in client_authentication.cc).
 mysql_ssl_mode ssl_mode(const TlsOptions& options, WithTls tls) noexcept {
   if (tls != WithTls::yes) {
     return tls == WithTls::no ? SSL_MODE_DISABLED : SSL_MODE_PREFERRED;
@@ -59,9 +61,7 @@ mysql_ssl_mode ssl_mode(const TlsOptions& options, WithTls tls) noexcept {
   if (options.mode == TlsMode::verify_identity) {
     return SSL_MODE_VERIFY_IDENTITY;
   }
-  // Connector/C also verifies the chain whenever it is given an authority.
-  const bool has_authority = !options.ca_file.empty() || !options.ca_path.empty();
-  return options.mode == TlsMode::verify_ca || has_authority ? SSL_MODE_VERIFY_CA : SSL_MODE_REQUIRED;
+  return verifies_chain(options) ? SSL_MODE_VERIFY_CA : SSL_MODE_REQUIRED;
 }
 
 class MysqlConnection final : public ClientConnection {
@@ -86,7 +86,7 @@ class MysqlConnection final : public ClientConnection {
   WaitFor start_connect(const ConnectOptions& options, const ConnectAttempt& attempt) override {
     options_ = options;
     attempt_ = attempt;
-    if (const char* name = plugin_override(); name != nullptr && !verifies_identity()) {
+    if (const char* name = plugin_override(); name != nullptr && !verifies_identity() && !attempt_.is_anonymous) {
       error_number_ = server_errno::client_plugin_not_loaded;
       error_text_ = std::string(name) + " could let an unverified server ask for the password in clear text; unset it";
       return {};
@@ -136,6 +136,9 @@ class MysqlConnection final : public ClientConnection {
     // An error among the rows is reported as a complete call without a result.
     if (status == NET_ASYNC_ERROR || (ended != Operation::connect && mysql_errno(&handle_) != 0)) {
       keep_error();
+    } else if (ended == Operation::connect && has_escaped_verification()) {
+      error_number_ = server_errno::client_tls;
+      error_text_ = "libmysqlclient uses another OpenSSL than this program, so the certificate cannot be verified";
     } else if (ended == Operation::connect && options_.enables_autocommit) {
       return start_query(session_setup);
     }
@@ -193,8 +196,9 @@ class MysqlConnection final : public ClientConnection {
     return version.starts_with(mariadb_prefix) ? version.substr(mariadb_prefix.size()) : version;
   }
 
-  bool lacks_tls() const noexcept override {
-    return handle_.server_capabilities != 0 && (handle_.server_capabilities & CLIENT_SSL) == 0;
+  std::optional<bool> offers_tls() const noexcept override {
+    const auto capabilities = handle_.server_capabilities;
+    return capabilities == 0 ? std::nullopt : std::optional((capabilities & CLIENT_SSL) != 0);
   }
 
   std::string_view tls_cipher() const noexcept override {
@@ -210,7 +214,15 @@ class MysqlConnection final : public ClientConnection {
   // The library's getters take a pointer to non-const without changing anything.
   MYSQL* handle() const noexcept { return const_cast<MYSQL*>(&handle_); }
 
-  bool verifies_identity() const noexcept { return options_.tls.mode == TlsMode::verify_identity; }
+  bool verifies_identity() const noexcept {
+    return options_.tls.mode == TlsMode::verify_identity && attempt_.tls == WithTls::yes;
+  }
+
+  // The library has no mode that verifies only if TLS is offered, which leaves that to CertificateCheck.
+  bool has_escaped_verification() const noexcept {
+    return attempt_.tls == WithTls::if_offered && verifies_name(options_.tls) && !tls_cipher().empty() &&
+           attempt_.check->key().empty();
+  }
 
   bool is_writable() const noexcept {
     pollfd request{.fd = socket(), .events = POLLOUT, .revents = 0};
@@ -300,7 +312,7 @@ class MysqlConnection final : public ClientConnection {
   void apply_tls_options() {
     auto& tls = options_.tls;
     const unsigned mode = ssl_mode(tls, attempt_.tls);
-    if (mode >= SSL_MODE_VERIFY_CA && tls.ca_file.empty() && tls.ca_path.empty()) {
+    if (verifies_chain(tls) && tls.ca_file.empty() && tls.ca_path.empty()) {
       tls.ca_path = X509_get_default_cert_dir();
     }
     set_path(MYSQL_OPT_SSL_CA, tls.ca_file);

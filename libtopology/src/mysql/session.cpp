@@ -149,7 +149,7 @@ std::string_view Session::tls_cipher() const noexcept {
 }
 
 std::string Session::tls_key() const {
-  return is_alive() ? connection_->client()->tls_key() : "";
+  return is_alive() ? connection_->tls_key() : "";
 }
 
 }  // namespace topology::mysql

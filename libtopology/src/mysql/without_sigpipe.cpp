@@ -64,11 +64,10 @@ class ConnectionWithoutSigpipe final : public ClientConnection {
   unsigned error_number() const noexcept override { return inner_->error_number(); }
   std::string error_text() const override { return inner_->error_text(); }
   bool is_port_closed() const noexcept override { return inner_->is_port_closed(); }
-  bool lacks_tls() const noexcept override { return inner_->lacks_tls(); }
+  std::optional<bool> offers_tls() const noexcept override { return inner_->offers_tls(); }
   int socket() const noexcept override { return inner_->socket(); }
   std::string_view server_version() const noexcept override { return inner_->server_version(); }
   std::string_view tls_cipher() const noexcept override { return inner_->tls_cipher(); }
-  std::string tls_key() const override { return inner_->tls_key(); }
   std::uint64_t connection_id() const noexcept override { return inner_->connection_id(); }
 
  private:

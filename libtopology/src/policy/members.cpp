@@ -5,6 +5,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
+#include "mysql/server_error.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/fleet_evidence.hpp"
@@ -20,6 +21,19 @@
 
 namespace topology::supervisor {
 namespace {
+
+Remedy remedy_for_failed_probe(const InstanceKey& server, std::uint32_t error_number) {
+  if (is_connection_limit(error_number)) {
+    return {"end some of its connections, or raise their limit"};
+  }
+  if (is_connection_refusal(error_number)) {
+    return {"it is running; let the topology account log in there"};
+  }
+  if (error_number == mysql::server_errno::client_tls) {
+    return {"it is running; correct its TLS setup, or the MySQLTopologySSL settings"};
+  }
+  return make_remedy("start it; if it is gone for good, use ", mention({"forget", server}));
+}
 
 // A lone server may report the alias of the cluster that it has left, so an alias counts only if it is another one.
 bool belongs_elsewhere(const Node& node, const Cluster& cluster, const Topology& topology) {
@@ -119,17 +133,9 @@ class MemberAssessment {
     if (!node.observation->check.last_check_valid && node.observation->check.last_checked == SystemTime()) {
       return {State::unknown, "has not been probed yet"};
     }
-    if (const auto& check = node.observation->check;
-        &node != &master_ && !check.last_check_valid && is_connection_refusal(check.error_number)) {
-      return {State::unreachable,
-              describe(Problem::last_check_invalid, node, topology_),
-              {is_connection_limit(check.error_number) ? "end some of its connections, or raise their limit"
-                                                       : "it is running; let the topology account log in there"}};
-    }
-    if (!node.observation->check.last_check_valid) {
+    if (const auto& check = node.observation->check; !check.last_check_valid) {
       return {State::unreachable, describe(Problem::last_check_invalid, node, topology_),
-              &node == &master_ ? Remedy()
-                                : make_remedy("start it; if it is gone for good, use ", mention({"forget", key}))};
+              &node == &master_ ? Remedy() : remedy_for_failed_probe(key, check.error_number)};
     }
     if (const auto* const destroyed = destroyed_gtids_on(node, view_); destroyed != nullptr && &node != &master_) {
       return judge_semi_sync_replica(node, *destroyed);

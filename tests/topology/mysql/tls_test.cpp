@@ -70,6 +70,21 @@ std::error_code error(EventLoop& loop, const ConnectOptions& options) {
   return session.error().code;
 }
 
+// Of 20 attempts that fail. Each would count toward max_connect_errors, from which only the loopback address is exempt.
+int aborted_handshakes(EventLoop& loop, const ConnectOptions& options) {
+  const auto count = [] {
+    const auto status = [](const std::string& name) {
+      return std::stoi(tls_server().server().query("SHOW GLOBAL STATUS LIKE '" + name + "'").text("Value"));
+    };
+    return status("Ssl_accepts") - status("Ssl_finished_accepts");
+  };
+  const int before = count();
+  for (int attempt = 0; attempt < 20; ++attempt) {
+    CHECK(error(loop, options) == (options.tls.mode == TlsMode::preferred ? Errc::access_denied : Errc::tls_failed));
+  }
+  return count() - before;
+}
+
 }  // namespace
 
 TEST_CASE("without verification TLS is used when asked for") {
@@ -121,7 +136,7 @@ TEST_CASE("an account that demands a client certificate is served with it") {
   CHECK_FALSE(cipher(loop, options).empty());
 }
 
-TEST_CASE("a prober without an authority reports a new key once", "[connector-c]") {
+TEST_CASE("a prober without an authority reports a new key once") {
   EventLoop loop;
   const auto options = tls_options(TlsMode::preferred);
   const auto session = connect(loop, options);
@@ -142,6 +157,41 @@ TEST_CASE("a prober without an authority reports a new key once", "[connector-c]
   tls_server().server().execute(is_mariadb ? "FLUSH LOCAL SSL" : "ALTER INSTANCE RELOAD TLS");
   CHECK(warnings_of_new_connection() == 1);
   CHECK(warnings_of_new_connection() == 0);
+}
+
+TEST_CASE("a CA that is given is verified even if the name is not") {
+  EventLoop loop;
+  const test::Certificate other({.name = "another CA"});
+  auto options = tls_options(TlsMode::required);
+  options.tls.ca_file = other.certificate_file();
+  CHECK(error(loop, options) == Errc::tls_failed);
+}
+
+TEST_CASE("a certificate that does not fit aborts one handshake, and its replacement is accepted at once") {
+  EventLoop loop;
+  auto& server = tls_server().server();
+  const auto install = [&](test::Validity validity) {
+    std::ignore = tls_server().authority.issue("server", "DNS:localhost", validity);
+    server.execute(test::is_mysql ? "ALTER INSTANCE RELOAD TLS" : "FLUSH LOCAL SSL");
+  };
+  auto options = tls_options(GENERATE(TlsMode::verify_identity, TlsMode::verify_if_offered));
+  options.server.hostname = "localhost";
+  options.tls.ca_file = tls_server().authority.certificate();
+  install(test::Validity::ended_an_hour_ago);
+  CHECK(aborted_handshakes(loop, options) <= 1);
+  install(test::Validity::now);
+  CHECK_FALSE(cipher(loop, options).empty());
+}
+
+TEST_CASE("a handshake that cannot complete is not repeated at every attempt") {
+  EventLoop loop;
+  const sandbox::TemporaryDirectory directory;
+  auto options = tls_options(GENERATE(TlsMode::required, TlsMode::preferred));
+  options.credentials = {"certified", "p"};
+  const auto files = test::CertificateAuthority(directory.path()).issue("client", "DNS:client");
+  options.tls.certificate_file = files.certificate;
+  options.tls.key_file = files.key;
+  CHECK(aborted_handshakes(loop, options) <= 6);
 }
 
 TEST_CASE("a missing certificate file is an error of TLS") {
@@ -205,16 +255,31 @@ TEST_CASE("a frozen server costs an encrypted connection its deadline and blocks
   CHECK(loop.longest_gap() < noticeable);
 }
 
-TEST_CASE("a server without TLS is refused when TLS is required, and used when it is preferred") {
+TEST_CASE("a server without TLS is refused when TLS is required, and otherwise gets no password in clear text") {
   auto layout = test::of_flavour(sandbox::star(1));
   layout.settings = {test::is_mysql ? "tls-version=" : "skip-ssl"};
   sandbox::Topology topology(layout);
+  auto& server = topology.master();
   EventLoop loop;
-  auto options = test::options_for(topology.master(), root_account());
-  options.tls.mode = TlsMode::required;
-  CHECK(error(loop, options) == Errc::tls_failed);
-  options.tls.mode = TlsMode::preferred;
-  CHECK(cipher(loop, options).empty());
+  // With an empty cache, MySQL asks for the password itself, and refuses it unless it is encrypted with its RSA key.
+  server.execute("CREATE USER plain IDENTIFIED BY 'p'");
+  auto options = test::options_for(server, {"plain", "p"});
+  const auto connections = [&] { return std::stoi(server.query("SHOW STATUS LIKE 'Connections'").text("Value")); };
+  for (const auto mode : {TlsMode::preferred, TlsMode::verify_if_offered}) {
+    server.execute("FLUSH PRIVILEGES");
+    options.tls.mode = mode;
+    const int before = connections();
+    CHECK(cipher(loop, options).empty());
+    CHECK(connections() == before + 1);
+  }
+  server.execute("FLUSH PRIVILEGES");
+  for (const auto mode : {TlsMode::required, TlsMode::verify_ca, TlsMode::verify_identity}) {
+    options.tls.mode = mode;
+    CHECK(error(loop, options) == Errc::tls_failed);
+    CHECK(error(loop, options) == Errc::tls_failed);
+  }
+  server.kill();  // an earlier failure must not make it seem alive
+  CHECK(error(loop, options) == Errc::connection_failed);
 }
 
 TEST_CASE("a program that does not ignore SIGPIPE survives a write to a closed connection") {

@@ -97,8 +97,8 @@ class Session {
   [[nodiscard]] std::uint64_t connection_id() const noexcept;
   // The TLS cipher in use; "" on a connection without TLS.
   [[nodiscard]] std::string_view tls_cipher() const noexcept;
-  // The SHA-256 digest of the server's public key, as bytes, if nothing has verified it. Only Connector/C with OpenSSL
-  // gives one.
+  // The SHA-256 digest of the server's public key, as bytes, if nothing has verified it. The client library must use
+  // OpenSSL.
   [[nodiscard]] std::string tls_key() const;
 
  private:
