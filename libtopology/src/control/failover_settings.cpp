@@ -16,7 +16,7 @@ namespace topology::mysql {
 namespace {
 
 // Rows of VARIABLE_NAME, SOURCE, VALUE, PERSISTED and, on MySQL, IS_OURS: this account has set it last. MySQL takes
-// super_read_only for read_only, too.
+// super_read_only for read_only, too. It ignores what is persisted unless persisted_globals_load is on.
 std::string_view read_only_statement(const ServerVersion& version) noexcept {
   if (version.is_mariadb()) {
     return "SELECT VARIABLE_NAME, GLOBAL_VALUE_ORIGIN AS SOURCE, GLOBAL_VALUE AS VALUE, NULL AS PERSISTED "
@@ -29,19 +29,23 @@ std::string_view read_only_statement(const ServerVersion& version) noexcept {
   return "SELECT info.VARIABLE_NAME, info.VARIABLE_SOURCE AS SOURCE, "
          "IF(info.VARIABLE_NAME = 'read_only', @@GLOBAL.read_only, @@GLOBAL.super_read_only) AS VALUE, "
          "info.SET_USER = LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER()))) AS IS_OURS, "
-         "persisted.VARIABLE_VALUE AS PERSISTED FROM performance_schema.variables_info AS info "
+         "IF(@@GLOBAL.persisted_globals_load, persisted.VARIABLE_VALUE, NULL) AS PERSISTED, "
+         "NOT EXISTS (SELECT 1 FROM performance_schema.variables_info WHERE VARIABLE_PATH <> '') AS READ_NO_FILE, "
+         "@@GLOBAL.persisted_globals_load AS LOADS_PERSISTED FROM performance_schema.variables_info AS info "
          "LEFT JOIN performance_schema.persisted_variables AS persisted USING (VARIABLE_NAME) "
          "WHERE info.VARIABLE_NAME IN ('read_only', 'super_read_only')";
 }
 
 // The same row for another variable.
 std::string origin_statement(const ServerVersion& version, std::string_view name) {
-  return format("SELECT @@GLOBAL.{} AS VALUE, {} WHERE VARIABLE_NAME = '{}'", name,
-                version.is_mariadb()
-                    ? "GLOBAL_VALUE_ORIGIN AS SOURCE, NULL AS PERSISTED FROM information_schema.SYSTEM_VARIABLES"
-                    : "VARIABLE_SOURCE AS SOURCE, VARIABLE_VALUE AS PERSISTED FROM performance_schema.variables_info "
-                      "LEFT JOIN performance_schema.persisted_variables USING (VARIABLE_NAME)",
-                name);
+  return format(
+      "SELECT @@GLOBAL.{} AS VALUE, {} WHERE VARIABLE_NAME = '{}'", name,
+      version.is_mariadb()
+          ? "GLOBAL_VALUE_ORIGIN AS SOURCE, NULL AS PERSISTED FROM information_schema.SYSTEM_VARIABLES"
+          : "VARIABLE_SOURCE AS SOURCE, IF(@@GLOBAL.persisted_globals_load, VARIABLE_VALUE, NULL) AS PERSISTED "
+            "FROM performance_schema.variables_info "
+            "LEFT JOIN performance_schema.persisted_variables USING (VARIABLE_NAME)",
+      name);
 }
 
 // Of one variable that is off unless something sets it.
@@ -75,6 +79,15 @@ std::optional<bool> any_after_restart(const ResultSet& variables) {
 bool is_any_persisted(const ResultSet& variables) {
   for (std::size_t i = 0; i < variables.size(); ++i) {
     if (variables.row(i).get("PERSISTED")) {
+      return true;
+    }
+  }
+  return false;
+}
+
+bool is_read_only_by_command_line(const ResultSet& variables) {
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    if (variables.row(i).text("SOURCE") == "COMMAND_LINE" && variables.row(i).flag("VALUE")) {
       return true;
     }
   }
@@ -206,11 +219,18 @@ FailoverSettings decode_failover_settings(const std::vector<ResultSet>& answers,
     settings.read_only_after_restart = any_after_restart(answers[2]);
     settings.is_read_only_persisted = is_any_persisted(answers[2]);
     settings.starts_super_read_only = starts_super_read_only(answers[2]);
-    // SET PERSIST_ONLY needs it also for a dynamic variable (tried on MySQL 8.4.2).
-    constexpr std::string_view to_persist = "PERSIST_RO_VARIABLES_ADMIN";
-    const bool is_permitted = has_privilege(answers[0], to_persist);
-    settings.may_persist_fence = is_permitted && !settings.is_read_only_persisted;
-    if (!version.is_mariadb() && !is_permitted && !settings.starts_super_read_only) {
+    // SET PERSIST_ONLY needs both, and SUPER stands for neither (check_priv() in MySQL's set_var.cc).
+    constexpr std::string_view to_persist = "SYSTEM_VARIABLES_ADMIN, PERSIST_RO_VARIABLES_ADMIN";
+    const bool is_permitted =
+        has_privilege(answers[0], "SYSTEM_VARIABLES_ADMIN") && has_privilege(answers[0], "PERSIST_RO_VARIABLES_ADMIN");
+    const bool loads_persisted = !answers[2].empty() && answers[2].row(0).flag("LOADS_PERSISTED");
+    settings.may_persist_fence = is_permitted && loads_persisted && !settings.is_read_only_persisted;
+    // --no-defaults also skips the persisted values, while persisted_globals_load stays on (tried on MySQL 8.4.2).
+    if (settings.is_read_only_persisted && answers[2].row(0).flag("READ_NO_FILE")) {
+      settings.read_only_after_restart = is_read_only_by_command_line(answers[2]) ? std::optional(true) : std::nullopt;
+      settings.is_read_only_persisted = false;
+    }
+    if (loads_persisted && !is_permitted && !settings.starts_super_read_only) {
       settings.optional_grants.push_back(
           {grant_text(to_persist, account), "it starts with super_read_only, so that an old master takes no writes"});
     }

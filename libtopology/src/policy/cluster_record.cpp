@@ -39,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master, options))
 BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until, stopped_since))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))
 BOOST_DESCRIBE_STRUCT(Stream, (), (replica, floor, former, since))
-BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded, started))
+BOOST_DESCRIBE_STRUCT(MemberStart, (), (server, is_read_only, is_guarded, started, is_guard_verified))
 BOOST_DESCRIBE_STRUCT(KeptValue, (), (wanted, actual, is_being_lowered))
 BOOST_DESCRIBE_STRUCT(KeptReplica, (), (key, started, acknowledges, is_excluded, address))
 BOOST_DESCRIBE_STRUCT(ClusterRecord, (),

@@ -86,6 +86,7 @@ struct MemberStart {
   std::optional<bool> is_read_only{};  // by its own configuration; nothing if the server does not tell
   bool is_guarded = false;             // orchestrator has persisted super_read_only there, or is about to
   std::chrono::sys_seconds started{};  // the process that was read last
+  bool is_guard_verified = false;      // its last reading has shown that it will start with super_read_only
 
   friend bool operator==(const MemberStart&, const MemberStart&) = default;
 };

@@ -16,6 +16,8 @@ MemberStart wanted_start(MemberStart known, const Instance& server, const mysql:
     }
     known.is_guarded = !settings.starts_super_read_only && settings.may_persist_fence;
   }
+  known.is_guard_verified =
+      known.is_guarded && settings.starts_super_read_only && settings.read_only_after_restart == true;
   return known;
 }
 
@@ -26,7 +28,7 @@ bool is_closed_by_guard(const ClusterRecord& record, const Instance* writer) {
 }
 
 bool may_return_writable(const MemberStart& master, const MasterLastSeen& last_ping, SystemTime now) {
-  return master.is_read_only == false && !master.is_guarded && last_ping.precedes_shutdown &&
+  return master.is_read_only == false && !master.is_guard_verified && last_ping.precedes_shutdown &&
          now < last_ping.at + shutdown_grace;
 }
 

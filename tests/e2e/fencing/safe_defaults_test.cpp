@@ -12,10 +12,13 @@ using Catch::Matchers::Contains;
 using e2e::WatchedCluster;
 using Role = e2e::DatabaseCluster::Role;
 
-void grant(sandbox::Server& master, const std::string& privilege) {
+std::string account_on(sandbox::Server& master) {
   const auto& user = sandbox::recovery_account().name;
-  const auto host = master.query("SELECT Host FROM mysql.user WHERE User = '" + user + "'").scalar();
-  master.execute("GRANT " + privilege + " TO '" + user + "'@'" + host + "'");
+  return "'" + user + "'@'" + master.query("SELECT Host FROM mysql.user WHERE User = '" + user + "'").scalar() + "'";
+}
+
+void grant(sandbox::Server& master, const std::string& privilege) {
+  master.execute("GRANT " + privilege + " TO " + account_on(master));
 }
 
 bool starts_fenced(sandbox::Server& server) {
@@ -91,6 +94,26 @@ TEST_CASE("A MySQL master starts with super_read_only, and is reopened unless it
   REQUIRE(shop.node.stop() == 0);
   shop.servers.start(0);
   CHECK(master.query("SELECT @@super_read_only").scalar() == "1");
+}
+
+TEST_CASE("A MySQL master on which super_read_only would not outlast a restart gets time to return") {
+  const bool loads_persisted = GENERATE(true, false);
+  WatchedCluster shop({.flavour = sandbox::Flavour::mysql,
+                       .servers = 2,
+                       .settings = {loads_persisted ? "persisted-globals-load=ON" : "persisted-globals-load=OFF"},
+                       .shows_option_file = true});
+  auto& master = shop.servers[0];
+  grant(master, "SUPER, PERSIST_RO_VARIABLES_ADMIN ON *.*");
+  if (loads_persisted) {
+    master.execute("REVOKE SYSTEM_VARIABLES_ADMIN ON *.* FROM " + account_on(master));
+  }
+  shop.start();
+  REQUIRE(shop.logs("would be at risk"));  // the same round stores how each member starts
+  master.stop();
+  const bool waits = shop.logs("so it gets 30 s to return");
+  INFO(shop.node.log());
+  CHECK(waits);
+  CHECK(has_read_only(shop.servers[1], "1"));
 }
 
 TEST_CASE("An old master without GTIDs rejoins by markers, unless it has more than its successor") {

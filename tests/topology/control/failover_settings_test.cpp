@@ -55,6 +55,12 @@ TEST_CASE("super_read_only in the option file makes a server read-only, too") {
   CHECK(read_only_after_restart({{"COMPILED", "1"}, {"DYNAMIC", "1"}}) == Known());
 }
 
+TEST_CASE("a persisted value proves nothing on a server that may have been started with --no-defaults") {
+  ResultSet rows{"VARIABLE_NAME", "SOURCE", "VALUE", "PERSISTED", "READ_NO_FILE"};
+  rows.add_row({"super_read_only", "COMPILED", "0", "ON", "1"});
+  CHECK(decode_failover_settings({ResultSet(), ResultSet(), rows}, mysql, "orc@%").read_only_after_restart == Known());
+}
+
 TEST_CASE("a server is asked only for what it has, and the rest is unknown") {
   const auto old = failover_settings_statements(mysql_5_7, {});
   CHECK(old.size() == 2);
