@@ -58,9 +58,16 @@ std::string AgreementWatch::own_report() const {
   report["ExpiringCertificates"] = parts_.health.expiring_certificates();
   report["OutsideSources"] = "kept";  // without it, a leader of 0.7 refuses set-source
   report["Ports"] = port_names(parts_.configuration.ports.get());
+  boost::json::array replicas;
   for (const auto& refused : parts_.monitor.refused_logins()) {
-    if (!refused.is_silent) report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
+    if (refused.is_silent || refused.is_full) continue;
+    if (refused.master_accepts && !refused.accepts_previous) {
+      replicas.push_back(boost::json::object{{"Server", refused.server.to_string()}, {"Error", refused.error}});
+    } else {
+      report[refused.accepts_previous ? "NewLoginError" : "LoginError"] = refused.error;
+    }
   }
+  report["RefusingReplicas"] = std::move(replicas);
   auto& unresolved = report["Unresolved"].emplace_array();
   for (const auto& server : parts_.monitor.unresolved_servers()) unresolved.emplace_back(server.to_string());
   return boost::json::serialize(report);
@@ -82,6 +89,13 @@ void AgreementWatch::take_report(const std::string& member, std::string_view rep
   auto& status = members_[member];
   status.other_settings = has_lasted ? fmt::format("{}", fmt::join(keys, ", ")) : "";
   auto error = text_in(document, "/LoginError");
+  // A replica that also refuses the leader is at fault itself, which the health of its cluster shows.
+  const auto own = parts_.monitor.refused_logins();
+  for (std::size_t at = 0; const auto name = text_in(document, fmt::format("/RefusingReplicas/{}/Server", at)); ++at) {
+    if (!error && std::ranges::none_of(own, [&](const auto& each) { return each.server.to_string() == *name; })) {
+      error = text_in(document, fmt::format("/RefusingReplicas/{}/Error", at));
+    }
+  }
   // The name of a server that is gone may have been removed on purpose.
   for (std::size_t at = 0; const auto name = text_in(document, fmt::format("/Unresolved/{}", at)); ++at) {
     const auto server = topology::parse_instance_key(*name);

@@ -17,6 +17,7 @@
 
 #include "core/error_numbers.hpp"
 #include "core/network_time.hpp"
+#include "mysql/abandoned_statements.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/received_bytes.hpp"
 #include "mysql/server_error.hpp"
@@ -263,10 +264,58 @@ asio::awaitable<Result<WaitFor>> Session::Connection::call_blocking(BlockingCall
   co_return *wait;
 }
 
-asio::awaitable<Result<StatementResults>> Session::Connection::query(std::string statements, Deadline deadline) {
+asio::awaitable<Result<StatementResults>> Session::Connection::query(std::string statements, Pacing pacing,
+                                                                     Deadline deadline) {
   if (!client_) {
     co_return make_error(Errc::connection_lost, options_.server.to_string());
   }
+  if (must_hold_back(options_.server, statements)) {
+    const auto released = co_await hold_back(statements, deadline);
+    if (!released) {
+      co_return with_known_hang(released.error());
+    }
+  }
+  const auto id = client_->connection_id();
+  auto operation = pacing == Pacing::none ? send(statements, deadline) : poll(statements, deadline);
+  auto results = co_await std::move(operation);
+  if (!results && (results.error().code == Errc::timeout || results.error().code == Errc::canceled)) {
+    note_abandoned(options_, id, statements);
+    co_return with_known_hang(results.error());
+  }
+  co_return results;
+}
+
+// To the caller this is a statement that hangs: it ends soon after the earlier ones, or kills the session at its
+// deadline. A refused process list has no rows, and so holds nothing back.
+asio::awaitable<Result<void>> Session::Connection::hold_back(std::string_view statements, Deadline deadline) {
+  using namespace std::chrono_literals;
+  for (auto interval = 10ms;; interval = std::min(2 * interval, 500ms)) {
+    if (may_request_process_list(options_.server)) {
+      const auto requested_at = std::chrono::steady_clock::now();
+      const auto client = client_;
+      const auto list = co_await send(process_list_statement, deadline);
+      if (!list) {
+        if (list.error().code == Errc::timeout || list.error().code == Errc::canceled) {
+          note_unanswered_process_list(options_.server, client);
+        }
+        co_return list.error();
+      }
+      static const ResultSet no_rows;
+      note_process_list(options_.server, list->results.empty() ? no_rows : list->results.front(), requested_at);
+    }
+    if (!must_hold_back(options_.server, statements)) {
+      co_return Result<void>();
+    }
+    stop_watching();
+    const auto paused = co_await pause(interval, deadline);
+    if (paused != Ended::by_itself || std::chrono::steady_clock::now() >= deadline) {
+      shut();
+      co_return lost(paused == Ended::by_itself ? Ended::timed_out : paused);
+    }
+  }
+}
+
+asio::awaitable<Result<StatementResults>> Session::Connection::send(std::string_view statements, Deadline deadline) {
   stop_watching();
   waits_ = 0;
   const auto wait = client_->start_query(statements);
@@ -274,10 +323,7 @@ asio::awaitable<Result<StatementResults>> Session::Connection::query(std::string
   co_return results;
 }
 
-asio::awaitable<Result<StatementResults>> Session::Connection::poll(std::string statements, Deadline deadline) {
-  if (!client_) {
-    co_return make_error(Errc::connection_lost, options_.server.to_string());
-  }
+asio::awaitable<Result<StatementResults>> Session::Connection::poll(std::string_view statements, Deadline deadline) {
   stop_watching();
   const auto sent_at = std::chrono::steady_clock::now();
   auto wait = client_->start_query(statements);
@@ -531,6 +577,14 @@ void Session::Connection::attach_socket() {
   if (!descriptor_.is_open()) {
     descriptor_.assign(socket);
   }
+}
+
+Error Session::Connection::with_known_hang(Error error) const {
+  if (const auto hang = describe_hang(options_.server); error.code == Errc::timeout && !hang.empty()) {
+    error.context += ": " + hang;
+    error.number = server_errno::statement_hangs;
+  }
+  return error;
 }
 
 Error Session::Connection::lost(Ended how) const {

@@ -30,8 +30,9 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   ~Connection();
 
   [[nodiscard]] boost::asio::awaitable<Result<void>> connect(Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> query(std::string statements, Deadline deadline);
-  [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> poll(std::string statements, Deadline deadline);
+  enum class Pacing { none, learned };  // see Session::poll()
+  [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> query(std::string statements, Pacing pacing,
+                                                                       Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<void>> ping(Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<void>> close(Deadline deadline);
 
@@ -62,6 +63,10 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] boost::asio::awaitable<Result<WaitFor>> call_blocking(BlockingCall call, Deadline deadline);
   // Waits for the socket until the operation that is waiting has ended; end_operation must follow sooner or later.
   [[nodiscard]] boost::asio::awaitable<Ended> drive(WaitFor wait, Deadline deadline);
+  // The text must outlive these three calls.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> hold_back(std::string_view statements, Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> send(std::string_view statements, Deadline deadline);
+  [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> poll(std::string_view statements, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Result<StatementResults>> finish_query(WaitFor wait, Deadline deadline);
   [[nodiscard]] boost::asio::awaitable<Ended> pause(AnswerPace::Duration time, Deadline deadline);
   [[nodiscard]] bool exceeds_size_limit() noexcept;
@@ -79,6 +84,7 @@ class Session::Connection : public std::enable_shared_from_this<Session::Connect
   [[nodiscard]] Error connect_error() const;
   [[nodiscard]] std::optional<Error> tls_refusal() const;
   [[nodiscard]] Error statement_error(unsigned number) const;
+  [[nodiscard]] Error with_known_hang(Error error) const;
   [[nodiscard]] Error lost(Ended how) const;
   void watch_socket();
   void stop_watching() noexcept;

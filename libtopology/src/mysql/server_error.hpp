@@ -50,6 +50,7 @@ inline constexpr unsigned client_first = 2000;
 inline constexpr unsigned client_last = 2999;
 inline constexpr unsigned connector_first = 5000;
 inline constexpr unsigned connector_plugin_not_allowed = 5010;
+inline constexpr unsigned statement_hangs = 5999;  // our own: a timeout that the server's process list explains
 inline constexpr unsigned connector_last = 5999;
 }  // namespace server_errno
 

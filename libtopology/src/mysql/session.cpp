@@ -65,14 +65,14 @@ asio::awaitable<Result<std::unique_ptr<Session>>> Session::open(asio::any_io_exe
 
 asio::awaitable<Result<StatementResults>> Session::query(std::string statements, Deadline deadline) {
   const auto connection = connection_;
-  auto operation = connection->query(std::move(statements), deadline);
+  auto operation = connection->query(std::move(statements), Connection::Pacing::none, deadline);
   auto results = co_await without_throwing(std::move(operation));
   co_return results;
 }
 
 asio::awaitable<Result<StatementResults>> Session::poll(std::string statements, Deadline deadline) {
   const auto connection = connection_;
-  auto operation = connection->poll(std::move(statements), deadline);
+  auto operation = connection->query(std::move(statements), Connection::Pacing::learned, deadline);
   auto results = co_await without_throwing(std::move(operation));
   co_return results;
 }

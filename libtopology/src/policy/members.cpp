@@ -32,6 +32,9 @@ Remedy remedy_for_failed_probe(const InstanceKey& server, std::uint32_t error_nu
   if (error_number == mysql::server_errno::client_tls) {
     return {"it is running; correct its TLS setup, or the MySQLTopologySSL settings"};
   }
+  if (error_number == mysql::server_errno::statement_hangs) {
+    return {"it is running; check its disk space, and find what blocks the statement with SHOW PROCESSLIST"};
+  }
   return make_remedy("start it; if it is gone for good, use ", mention({"forget", server}));
 }
 

@@ -238,6 +238,38 @@ TEST_CASE("a statement that outlives its deadline ends the session") {
   CHECK(after.error().code == Errc::connection_lost);
 }
 
+TEST_CASE("statements that hang leave few sessions behind, and delay no others") {
+  EventLoop loop;
+  // A thread that waits for a row does not notice that its client has gone, just as with a full disk.
+  server().execute("CREATE DATABASE IF NOT EXISTS hang");
+  server().execute("CREATE TABLE IF NOT EXISTS hang.t (id INT PRIMARY KEY)");
+  server().execute("REPLACE INTO hang.t VALUES (1)");
+  const auto holder = connected(loop);
+  REQUIRE(loop.run(holder->query("BEGIN; SELECT * FROM hang.t FOR UPDATE", in(10s))));
+  const bool is_read = GENERATE(true, false);
+  const auto statement = [&](int attempt) {
+    return is_read ? "SELECT * FROM hang.t FOR UPDATE"
+                   : "DELETE FROM hang.t WHERE id <> " + std::to_string(attempt + 2);
+  };
+  Error last;
+  for (int attempt = 0; attempt < 8; ++attempt) {
+    const auto answer = loop.run(connected(loop)->query(statement(attempt), in(100ms)));
+    REQUIRE_FALSE(answer);
+    last = answer.error();
+    CHECK(last.code == Errc::timeout);
+  }
+  const auto waiting = server().query(
+      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE '% hang.t %' AND ID <> CONNECTION_ID()");
+  CHECK(std::stoi(waiting.scalar()) <= (is_read ? 1 : 4));
+  CHECK(mentions(last, "hangs in the state"));
+  const auto session = connected(loop);
+  CHECK(loop.run(session->execute("SELECT * FROM hang.t", in(10s))));
+  const auto held = loop.start(session->execute(statement(0), in(10s)));
+  REQUIRE(loop.run(holder->execute("COMMIT", in(10s))));
+  REQUIRE(loop.wait_until([&] { return held->has_value(); }));
+  CHECK(**held);
+}
+
 TEST_CASE("a cancelled statement ends the session") {
   EventLoop loop;
   const auto session = connected(loop);

@@ -37,6 +37,9 @@ struct StatementResults {
 // operation is cancelled, or the connection breaks, the session is dead and its socket closed: what a statement under
 // way did is then unknown (is_outcome_unknown). Errors name the server and carry the server's text. Host names are
 // resolved on threads of their own, so that a slow name service delays nobody else.
+//
+// A statement that has timed out may keep its connection on the server. While it does, the same query from any session
+// of this process waits on the client's side instead, until its own deadline.
 class Session {
  public:
   // The connection is made without LOCAL INFILE and with autocommit on.

@@ -25,6 +25,7 @@ struct RefusedLogin {
   bool is_silent = false;         // it answers on an open connection, but not on a new one
   bool has_held_session = false;  // see FailureDetector::held_session()
   std::chrono::steady_clock::time_point tried_at{};
+  bool master_accepts = false;  // it is a replica, and its master accepts the login
 };
 
 // Confined to one executor, whose last handler it outlives.

@@ -212,7 +212,8 @@ std::vector<RefusedLogin> LoginTrials::failures() const {
                        .is_full = is_connection_limit(error.number),
                        .is_silent = is_silent,
                        .has_held_session = has_session,
-                       .tried_at = trial.error.code ? trial.ended : Clock::now()});
+                       .tried_at = trial.error.code ? trial.ended : Clock::now(),
+                       .master_accepts = trial.server != master && !is_refusal(cluster.servers.front().error)});
       }
     }
   }
