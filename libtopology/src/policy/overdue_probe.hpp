@@ -5,12 +5,16 @@
 
 namespace topology::supervisor {
 
-// The server's next answer is 1.5 seconds late.
+// A probe that takes longer than this is 1.5 seconds late.
+[[nodiscard]] inline std::chrono::nanoseconds answer_allowance(const CheckStatus& check) {
+  return 2 * check.latency + std::chrono::milliseconds(1500);
+}
+
+// The server's next answer is late.
 [[nodiscard]] inline bool is_overdue(const Observation& server, std::chrono::milliseconds poll_interval,
                                      SystemTime now) {
-  return server.check.last_check_valid && now - server.check.clock_step > server.check.last_seen + poll_interval +
-                                                                              2 * server.check.latency +
-                                                                              std::chrono::milliseconds(1500);
+  return server.check.last_check_valid &&
+         now - server.check.clock_step > server.check.last_seen + poll_interval + answer_allowance(server.check);
 }
 
 // Null unless the server has answered a probe that began after that time. A probe that has merely ended after a change

@@ -133,8 +133,10 @@ class RepairRules {
     if (problem.empty()) {
       return;
     }
-    const auto ready = std::ranges::count_if(
-        candidates(), [this](const Node* each) { return acknowledges(each) && is_current(*each); });
+    // The master still counts a replica that has fallen silent, and commits would wait for it again.
+    const auto ready = std::ranges::count_if(candidates(), [this](const Node* each) {
+      return acknowledges(each) && is_current(*each) && !state_.is_silent(*each);
+    });
     const auto count =
         std::max(record.wait_count.actual, std::min(record.wait_count.wanted, static_cast<std::uint64_t>(ready)));
     const bool sets_timeout = record.timeout_ms.is_lowered() || record.waits_too_long();

@@ -219,7 +219,8 @@ class RoleRules {
                        "repair");
     repair.point.remedy = "start or attach a replica";
     repair.point.action.reset();
-    repair.delay = delay;
+    // The time counts from when commits began to wait, however late the loss of the replica was noticed.
+    repair.delay = ping.unacknowledged_for >= delay ? std::chrono::seconds(1) : delay;
     make_essential(repair);
     repair.lowers_role = true;
     repair.changes = [count = connected_, clients = ping.semi_sync.master_clients](const ServerState& state) {

@@ -40,4 +40,26 @@ TEST_CASE("a master that has written alone is replaced only after its replica ha
   CHECK(shop[1].query("SELECT COUNT(*) FROM app.written").scalar() == "1");
 }
 
+// While two commits wait, a MariaDB master answers no probe. The first one times out before the master may write alone.
+TEST_CASE("a master writes alone in time when its replica falls silent") {
+  e2e::SupervisedCluster shop({.servers = 2, .semi_sync = sandbox::SemiSync::on},
+                              {{"InstancePollSeconds", "1"}, {"MySQLDiscoveryReadTimeoutSeconds", "4"}});
+  auto& node = shop.server();
+  REQUIRE(
+      node.client({"protect", shop[0].endpoint(), "--durability", "wait", "--write-alone-after", "7"}).exit_status ==
+      0);
+  REQUIRE(support::wait_until([&] { return e2e::contains(node.client({"status"}).output, "commits would wait if"); },
+                              60s, 100ms));
+  constexpr auto lookup = e2e::ClientOptions::Lookup::never;
+  const e2e::Client first(shop.consul, "shop", {.lookup = lookup, .server = shop[0].endpoint()});
+  const e2e::Client second(shop.consul, "shop",
+                           {.lookup = lookup, .first_row = 1'000'000, .server = shop[0].endpoint()});
+  REQUIRE(second.makes_progress(3, 30s));
+  shop[1].freeze();
+  REQUIRE(first.makes_progress(5, 30s));
+  CHECK(first.makes_progress(80, 6s));  // semi-sync is not turned on again for the silent replica
+  CHECK(first.longest_pause() > 6s);
+  CHECK(first.longest_pause() < 11s);
+}
+
 }  // namespace

@@ -1,6 +1,7 @@
 // Gathers what the repair rules need besides the probes.
 #include "policy/absent_members.hpp"
 #include "policy/members.hpp"
+#include "policy/overdue_probe.hpp"
 #include "policy/return_rules.hpp"
 #include "supervisor/controller/controller.hpp"
 #include "supervisor/fence/evidence.hpp"
@@ -17,15 +18,23 @@ const Node& head_of(const Cluster& cluster, const Topology& topology) {
   return topology.node(topology.writable_master(cluster).value_or(cluster.root));
 }
 
-// A server that is down is probed less and less often, and a restarted replica acknowledges only after a probe.
-void probe_absent_members(const Cluster& cluster, const FleetView& view, Discovery& discovery) {
+// A server that is down is probed less and less often, and a restarted replica acknowledges only after a probe. The
+// other replicas are probed once, so that a silent one is found whatever the poll interval.
+void probe_members(const Cluster& cluster, const FleetView& view, SystemTime stalled_since, Discovery& discovery) {
   auto members = view.record_of(cluster.id).members;
   follow_members(members, cluster, *view.topology);
   for (const auto& key : members) {
-    if (!view.find(key)->observation->check.last_check_valid && discovery.probe_duration(key).count() == 0) {
+    const auto& check = view.find(key)->observation->check;
+    const bool is_outdated = check.last_attempted < stalled_since && key != head_of(cluster, *view.topology).key();
+    if ((!check.last_check_valid || is_outdated) && discovery.probe_duration(key).count() == 0) {
       discovery.discover_later(key);
     }
   }
+}
+
+bool is_probe_late(const Node& server, const Discovery& discovery) {
+  const auto& check = server.observation->check;
+  return check.last_check_valid && discovery.probe_duration(server.key()) > answer_allowance(check);
 }
 
 }  // namespace
@@ -38,7 +47,8 @@ ClusterState Controller::state_of(const Cluster& cluster, const FleetView& view,
   std::vector<InstanceKey> silent;
   for (const auto index : head.replicas) {
     if (const auto& replica = view.topology->node(index).key();
-        (needs_proof || stalled != stalled_.end()) && context_.is_silent(replica)) {
+        (needs_proof || stalled != stalled_.end()) &&
+        (context_.is_silent(replica) || is_probe_late(view.topology->node(index), context_.discovery))) {
       silent.push_back(replica);
     }
   }
@@ -107,10 +117,11 @@ void Controller::update_stalls(const FleetView& view) {
   auto earlier = std::exchange(stalled_, {});
   for (const auto& cluster : view.topology->clusters()) {
     const auto& master = head_of(cluster, *view.topology);
-    if (master.instance() == nullptr || !stall_of(master.key())) {
+    const auto stall = master.instance() == nullptr ? std::nullopt : stall_of(master.key());
+    if (!stall) {
       continue;
     }
-    probe_absent_members(cluster, view, context_.discovery);
+    probe_members(cluster, view, stall->since, context_.discovery);
     stalled_.insert(earlier.extract(master.key()));
     auto& stalled = stalled_.try_emplace(master.key(), now).first->second;
     auto state = state_of(cluster, view);

@@ -8,6 +8,7 @@
 #include "engine/run_all.hpp"
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
+#include "policy/commit_watch.hpp"
 #include "policy/contenders.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/restored_cluster.hpp"
@@ -50,11 +51,16 @@ asio::awaitable<void> probe_again(Discovery& discovery, InstanceKey key) {
   [[maybe_unused]] const auto seen = co_await discovery.refresh(std::move(key));
 }
 
-// An unreachable server is seldom probed. It may be back, perhaps rebuilt with another identity.
-asio::awaitable<void> probe_if_unreachable(Discovery& discovery, InstanceKey key) {
-  const auto topology = discovery.topology();
+// An unreachable server is seldom probed. It may be back, perhaps rebuilt with another identity. A MariaDB master whose
+// commits wait has not been away, and answers no probe until they are released.
+asio::awaitable<void> probe_if_unreachable(Context& context, InstanceKey key) {
+  const auto ping = context.monitor.detector().last_seen(key);
+  if (ping && unacknowledged_commits(*ping, std::chrono::system_clock::now(), context.policy.detection.ping_interval)) {
+    co_return;
+  }
+  const auto topology = context.discovery.topology();
   if (const auto index = topology->find(key); index && !topology->node(*index).observation->check.last_check_valid) {
-    co_await probe_again(discovery, std::move(key));
+    co_await probe_again(context.discovery, std::move(key));
   }
 }
 
@@ -378,7 +384,7 @@ PlannedOperations::Task PlannedOperations::work(std::shared_ptr<PlannedOperation
     const auto& terms = *self->context_.keeper;
     const auto term = terms.find(job->request.instance);
     warnings = co_await await_discovery(self->context_.discovery, job->request);
-    co_await probe_if_unreachable(self->context_.discovery, job->request.instance);
+    co_await probe_if_unreachable(self->context_, job->request.instance);
     allowed = co_await self->check(job->request, options);
     if (allowed) {
       allowed = co_await self->lock(job);
