@@ -6,6 +6,7 @@
 #include <mariadb_version.h>
 #include <openssl/err.h>
 #include <openssl/x509.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -107,6 +108,16 @@ std::string authority_bundle() {
     }
   }
   return std::filesystem::exists(X509_get_default_cert_file(), ignored) ? X509_get_default_cert_file() : "";
+}
+
+// Connector/C 3.4.4 to 3.4.9 wait only 5 ms for each step of a TLS handshake (ma_tls_connect() in its openssl.c).
+// The session ends this wait at its deadline, by shutting the socket down.
+int wait_without_timeout(my_socket socket, my_bool is_read, int /*timeout*/) noexcept {
+  pollfd request{.fd = socket, .events = static_cast<short>(is_read != 0 ? POLLIN : POLLOUT), .revents = 0};
+  int ready = 0;
+  while ((ready = ::poll(&request, 1, -1)) < 0 && errno == EINTR) {
+  }
+  return ready;
 }
 
 bool uses_openssl() noexcept {
@@ -322,6 +333,7 @@ class MariadbConnection final : public ClientConnection {
     is_port_closed_ = errno == ECONNREFUSED;  // tried on Connector/C 3.3.20; otherwise the caller tries the port
     if (const int open_socket = socket(); !wait && open_socket >= 0) {
       ::fcntl(open_socket, F_SETFL, ::fcntl(open_socket, F_GETFL) | O_NONBLOCK);
+      mysql_options(&handle_, MARIADB_OPT_IO_WAIT, nullptr);
       mysql_options(&handle_, MYSQL_OPT_CONNECT_ATTR_RESET, nullptr);  // they have been sent, and take 8 KiB
       read_cache_.release(handle_);
     }
@@ -371,6 +383,7 @@ class MariadbConnection final : public ClientConnection {
     if (!uses_tls) {
       return;
     }
+    mysql_optionsv(&handle_, MARIADB_OPT_IO_WAIT, wait_without_timeout);
     // CertificateCheck needs OpenSSL. Without it, the library verifies the chain only together with the name.
     const my_bool verify = is_verified && (verifies_name(tls) || !uses_openssl()) ? 1 : 0;
     mysql_options(&handle_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);

@@ -170,16 +170,20 @@ TEST_CASE("a CA that is given is verified even if the name is not") {
 TEST_CASE("a certificate that does not fit aborts one handshake, and its replacement is accepted at once") {
   EventLoop loop;
   auto& server = tls_server().server();
-  const auto install = [&](test::Validity validity) {
-    std::ignore = tls_server().authority.issue("server", "DNS:localhost", validity);
+  const auto install = [&](const std::string& name, test::Validity validity) {
+    std::ignore = tls_server().authority.issue("server", name, validity);
     server.execute(test::is_mysql ? "ALTER INSTANCE RELOAD TLS" : "FLUSH LOCAL SSL");
   };
   auto options = tls_options(GENERATE(TlsMode::verify_identity, TlsMode::verify_if_offered));
   options.server.hostname = "localhost";
   options.tls.ca_file = tls_server().authority.certificate();
-  install(test::Validity::ended_an_hour_ago);
+  if (test::is_mysql) {  // which loads no expired certificate
+    install("DNS:elsewhere", test::Validity::now);
+  } else {
+    install("DNS:localhost", test::Validity::ended_an_hour_ago);
+  }
   CHECK(aborted_handshakes(loop, options) <= 1);
-  install(test::Validity::now);
+  install("DNS:localhost", test::Validity::now);
   CHECK_FALSE(cipher(loop, options).empty());
 }
 
