@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <map>
 #include <mutex>
 #include <unordered_map>
 #include <vector>
@@ -27,14 +28,14 @@ struct AbandonedSession {
   bool may_be_reading = true;
 };
 
-struct UnansweredList {
+struct UnansweredRequest {
   std::shared_ptr<ClientConnection> client;
   Deadline abandoned_at;
 };
 
 struct AbandonedOnServer {
   std::vector<AbandonedSession> sessions;
-  std::vector<UnansweredList> lists;
+  std::vector<UnansweredRequest> lists;
   std::string hang;
   Deadline listed_at;
 };
@@ -42,6 +43,7 @@ struct AbandonedOnServer {
 struct AbandonedRegistry {
   std::mutex mutex;
   std::unordered_map<InstanceKey, AbandonedOnServer> servers;
+  std::map<std::pair<InstanceKey, std::string>, std::vector<UnansweredRequest>> logins;  // by server and user
 };
 
 // Never destroyed, because another thread may send a query while the program ends.
@@ -96,22 +98,7 @@ std::string describe_session(const Row& session, const ResultSet& list) {
   return text;
 }
 
-bool has_ended(const UnansweredList& list) noexcept {
-  pollfd request{.fd = list.client->socket(), .events = POLLIN, .revents = 0};
-  return request.fd < 0 || ::poll(&request, 1, 0) > 0;
-}
-
-}  // namespace
-
-void note_abandoned(const ConnectOptions& login, std::uint64_t connection_id, std::string_view text) {
-  AbandonedSession session{connection_id, login.credentials.user, std::hash<std::string_view>()(text),
-                           hash_without_literals(text), std::chrono::steady_clock::now()};
-  auto& [mutex, servers] = abandoned_registry();
-  const std::lock_guard lock(mutex);
-  servers[login.server].sessions.push_back(std::move(session));
-}
-
-void note_unanswered_process_list(const InstanceKey& server, std::shared_ptr<ClientConnection> client) {
+UnansweredRequest keep_open(std::shared_ptr<ClientConnection> client) {
   // A partition or a reboot ends the connection within seconds; see tcp(7).
   const auto set = [socket = client->socket()](int level, int option, int value) {
     ::setsockopt(socket, level, option, &value, sizeof value);
@@ -120,13 +107,41 @@ void note_unanswered_process_list(const InstanceKey& server, std::shared_ptr<Cli
   set(IPPROTO_TCP, TCP_KEEPIDLE, 1);
   set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
   set(IPPROTO_TCP, TCP_USER_TIMEOUT, 3000);
-  auto& [mutex, servers] = abandoned_registry();
+  return {std::move(client), std::chrono::steady_clock::now()};
+}
+
+// A proxy may keep a connection open that leads nowhere, so the backoff ends even without an answer.
+bool is_in_backoff(const std::vector<UnansweredRequest>& requests, std::ptrdiff_t allowed) {
+  if (std::ssize(requests) < allowed) {
+    return false;
+  }
+  const auto last = requests.back().abandoned_at;
+  return std::chrono::steady_clock::now() <= last + (last - requests.front().abandoned_at) / 2;
+}
+
+bool has_ended(const UnansweredRequest& unanswered) noexcept {
+  pollfd request{.fd = unanswered.client->socket(), .events = POLLIN, .revents = 0};
+  return request.fd < 0 || ::poll(&request, 1, 0) > 0;
+}
+
+}  // namespace
+
+void note_abandoned(const ConnectOptions& login, std::uint64_t connection_id, std::string_view text) {
+  AbandonedSession session{connection_id, login.credentials.user, std::hash<std::string_view>()(text),
+                           hash_without_literals(text), std::chrono::steady_clock::now()};
+  auto& [mutex, servers, logins] = abandoned_registry();
   const std::lock_guard lock(mutex);
-  servers[server].lists.push_back({std::move(client), std::chrono::steady_clock::now()});
+  servers[login.server].sessions.push_back(std::move(session));
+}
+
+void note_unanswered_process_list(const InstanceKey& server, std::shared_ptr<ClientConnection> client) {
+  auto& [mutex, servers, logins] = abandoned_registry();
+  const std::lock_guard lock(mutex);
+  servers[server].lists.push_back(keep_open(std::move(client)));
 }
 
 void note_process_list(const InstanceKey& server, const ResultSet& list, Deadline requested_at) {
-  auto& [mutex, servers] = abandoned_registry();
+  auto& [mutex, servers, logins] = abandoned_registry();
   const std::lock_guard lock(mutex);
   auto& known = servers[server];
   known.lists.clear();
@@ -148,7 +163,7 @@ void note_process_list(const InstanceKey& server, const ResultSet& list, Deadlin
 }
 
 bool must_hold_back(const InstanceKey& server, std::string_view text) {
-  auto& [mutex, servers] = abandoned_registry();
+  auto& [mutex, servers, logins] = abandoned_registry();
   const std::lock_guard lock(mutex);
   const auto found = servers.find(server);
   if (found == servers.end()) {
@@ -165,20 +180,36 @@ bool must_hold_back(const InstanceKey& server, std::string_view text) {
               most_similar_statements);
 }
 
-// A proxy may keep a connection open that leads nowhere, so the backoff ends even without an answer.
 bool may_request_process_list(const InstanceKey& server) {
-  auto& [mutex, servers] = abandoned_registry();
+  auto& [mutex, servers, logins] = abandoned_registry();
   const std::lock_guard lock(mutex);
   const auto found = servers.find(server);
-  if (found == servers.end() || found->second.lists.size() < 2) {
-    return true;
+  return found == servers.end() || !is_in_backoff(found->second.lists, 2);
+}
+
+void note_unanswered_login(const ConnectOptions& login, std::shared_ptr<ClientConnection> client) {
+  auto& [mutex, servers, logins] = abandoned_registry();
+  const std::lock_guard lock(mutex);
+  logins[{login.server, login.credentials.user}].push_back(keep_open(std::move(client)));
+}
+
+bool must_hold_back_login(const ConnectOptions& login) {
+  auto& [mutex, servers, logins] = abandoned_registry();
+  const std::lock_guard lock(mutex);
+  const auto found = logins.find({login.server, login.credentials.user});
+  if (found == logins.end()) {
+    return false;
   }
-  const auto last = found->second.lists.back().abandoned_at;
-  return std::chrono::steady_clock::now() > last + (last - found->second.lists.front().abandoned_at) / 2;
+  std::erase_if(found->second, has_ended);
+  if (found->second.empty()) {
+    logins.erase(found);
+    return false;
+  }
+  return is_in_backoff(found->second, most_similar_statements);
 }
 
 std::string describe_hang(const InstanceKey& server) {
-  auto& [mutex, servers] = abandoned_registry();
+  auto& [mutex, servers, logins] = abandoned_registry();
   const std::lock_guard lock(mutex);
   const auto found = servers.find(server);
   const bool is_recent =

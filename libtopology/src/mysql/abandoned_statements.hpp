@@ -5,7 +5,8 @@
 //  - an abandoned session that was sent the same text, and hangs in a SHOW or SELECT, or
 //  - four that were sent the same text apart from its literals. A change, such as a fence, is thus pending on the
 //    server whenever it is held back.
-// Logins and other queries are never held back, and a session that the server does not list counts for nothing.
+// Other queries are never held back, and a session that the server does not list counts for nothing. A login is held
+// back while four logins of the same user still wait for an answer.
 // All functions may be called from any thread.
 #pragma once
 
@@ -31,6 +32,10 @@ void note_process_list(const InstanceKey& server, const ResultSet& list, Deadlin
 [[nodiscard]] bool must_hold_back(const InstanceKey& server, std::string_view text);
 // False during the backoff after two unanswered requests.
 [[nodiscard]] bool may_request_process_list(const InstanceKey& server);
+// For a login that has timed out after the server's greeting. Keeps the connection open until the server answers.
+void note_unanswered_login(const ConnectOptions& login, std::shared_ptr<ClientConnection> client);
+[[nodiscard]] bool must_hold_back_login(const ConnectOptions& login);
+
 // What hangs according to a process list of the last seconds, or "".
 [[nodiscard]] std::string describe_hang(const InstanceKey& server);
 

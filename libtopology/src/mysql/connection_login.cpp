@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/error_numbers.hpp"
+#include "mysql/abandoned_statements.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/connection.hpp"
 #include "mysql/server_error.hpp"
@@ -112,6 +113,13 @@ asio::awaitable<Result<void>> Session::Connection::connect_anyhow(WithTls tls, D
 asio::awaitable<Result<void>> Session::Connection::connect_to(std::string host, WithTls tls, Deadline deadline) {
   shut();
   client_ = make_connection_without_sigpipe();
+  // The failure detector reads the greeting through a socket of its own, so this hides no sign of life.
+  while (must_hold_back_login(options_)) {
+    const auto paused = co_await pause(std::chrono::milliseconds(20), deadline);
+    if (paused != Ended::by_itself || std::chrono::steady_clock::now() >= deadline) {
+      co_return lost(paused == Ended::by_itself ? Ended::timed_out : paused);
+    }
+  }
   using OnFailure = CertificateCheck::OnFailure;
   check_ =
       std::make_shared<CertificateCheck>(options_, is_anonymous_ ? OnFailure::complete_handshake : OnFailure::abort);
@@ -134,6 +142,9 @@ asio::awaitable<Result<void>> Session::Connection::connect_to(std::string host, 
                     .context = options_.server.to_string() + ": " + cause,
                     .number = connect_errno_,
                     .is_port_closed = socket_errno_ == ECONNREFUSED};
+  }
+  if (ended == Ended::timed_out && client_.use_count() == 1 && client_->offers_tls().has_value()) {
+    note_unanswered_login(options_, client_);
   }
   if (ended != Ended::by_itself) {
     co_return lost(ended);

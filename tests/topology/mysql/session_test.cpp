@@ -270,6 +270,29 @@ TEST_CASE("statements that hang leave few sessions behind, and delay no others")
   CHECK(**held);
 }
 
+#ifdef TEST_WITH_MYSQL
+TEST_CASE("logins that hang leave few sessions behind, and delay no other account") {
+  EventLoop loop;
+  // After a wrong password, this plugin delays the account's logins ("Connection Control" in the MySQL manual).
+  server().execute("INSTALL PLUGIN connection_control SONAME 'connection_control.so'");
+  server().execute("SET GLOBAL connection_control_failed_connections_threshold = 1");
+  server().execute("SET GLOBAL connection_control_min_connection_delay = 12000");
+  const auto account = sandbox::topology_account();
+  CHECK(connect_error(loop, options_for(server(), {account.name, "wrong"})).code == Errc::access_denied);
+  for (int attempt = 0; attempt < 24; ++attempt) {
+    CHECK(connect_error(loop, options_for(server(), account), 300ms).code == Errc::timeout);
+  }
+  const auto waiting =
+      server().query("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE '%connection_control%'");
+  CHECK(std::stoi(waiting.scalar()) >= 4);
+  CHECK(std::stoi(waiting.scalar()) <= 10);
+  connected(loop);
+  server().execute("SET GLOBAL connection_control_failed_connections_threshold = 0");
+  connected(loop, options_for(server(), account));
+  server().execute("UNINSTALL PLUGIN connection_control");
+}
+#endif
+
 TEST_CASE("a cancelled statement ends the session") {
   EventLoop loop;
   const auto session = connected(loop);
