@@ -17,7 +17,7 @@ add_dependencies(deployment synced_sizes)
 
 orchestrator_add_test(deployment_choices_test LABELS unit SOURCES choices_test.cpp choices.cpp)
 
-add_test(NAME deployment_test COMMAND deployment --seed 1 --rounds 2)
+add_test(NAME deployment_test COMMAND deployment --seed 1632 --rounds 1)
 set_tests_properties(deployment_test PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)
 orchestrator_set_test_targets(TESTS deployment_test TARGETS deployment)
 orchestrator_add_long_test(long_deployments

@@ -69,7 +69,7 @@ void Judge::check_silence(const std::vector<Status>& statuses) {
 }
 
 void Judge::check_sessions() {
-  constexpr int unsuspicious = 6;
+  constexpr int unsuspicious = 9;  // the sessions that a node holds, and four of a change that hangs
   if (Clock::now() < next_session_count_) return;
   next_session_count_ = Clock::now() + 12s;
   for (const auto* server : deployment_.members()) {

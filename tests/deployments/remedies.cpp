@@ -43,6 +43,7 @@ std::vector<Step> steps_of(const Problem& problem, bool may_accept_loss) {
       "use (undrain|start-replica|set-read-only|ack-errant-transactions|rejoin)(?! on one)");
   static const std::regex quoted_statements(R"re((?:on (db\d):3306)?; run "([^"]+)" there)re");
   static const std::regex grant(R"(^[^"]*?(GRANT [^;]* TO [^ ;]+))");
+  static const std::regex variables("^(SET GLOBAL .*), and the same in its option file$");
   static const std::regex option_line(R"(^add (\S+) to its option file$)");
 
   using enum Step::Kind;
@@ -63,6 +64,9 @@ std::vector<Step> steps_of(const Problem& problem, bool may_accept_loss) {
     steps.push_back({statements, match[2], match[1].matched ? match.str(1) : problem.server});
   for (const auto& match : matches_of(remedy, grant)) steps.push_back({statements, match[1]});
   for (const auto& match : matches_of(remedy, option_line)) steps.push_back({option, match[1], problem.server});
+  for (const auto& match : matches_of(remedy, variables)) steps.push_back({statements, match[1], problem.server});
+  if (remedy.contains("shop.sessions (MEMORY); convert"))
+    steps.push_back({statements, "ALTER TABLE shop.sessions ENGINE = InnoDB"});
   if (remedy == "run ALTER EVENT … DISABLE ON SLAVE there, with sql_log_bin = 0")
     steps.push_back(
         {statements, "SET sql_log_bin = 0; ALTER DEFINER = app EVENT shop.tick DISABLE ON SLAVE", problem.server});

@@ -10,9 +10,9 @@ using namespace std::chrono_literals;
 namespace {
 
 // Returns a replica, after noting the work in the log.
-const Database& any_replica(Scene& scene, const std::string& purpose) {
+const Database& any_replica(Scene& scene, const char* purpose) {
   const auto& replica = *scene.any_of(scene.deployment.candidates());
-  say(purpose + " on " + replica.name());
+  say(std::format("{} on {}", purpose, replica.name()));
   return replica;
 }
 
