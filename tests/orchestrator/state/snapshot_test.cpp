@@ -44,6 +44,8 @@ void fill(State& state, unsigned seed, int count) {
   std::vector<Command> commands;
   for (int i = 0; i < count; ++i) {
     auto command = random_command(random);
+    // An unmet condition would refuse the whole proposal.
+    if (auto* const write = std::get_if<PutKeyValue>(&command)) write->is_conditional = false;
     if (!std::holds_alternative<RaiseVersion>(command)) commands.push_back(std::move(command));
   }
   must_apply(state, commands);
