@@ -2,6 +2,7 @@
 #include "choices.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "catch.hpp"
 

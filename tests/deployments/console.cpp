@@ -1,11 +1,13 @@
 // Parses the text that an operator sees, not the JSON.
 #include "console.hpp"
 
+#include <algorithm>
 #include <format>
 #include <fstream>
 #include <ranges>
 #include <regex>
 #include <sstream>
+#include <stdexcept>
 
 namespace deployments {
 namespace {
@@ -68,6 +70,7 @@ e2e::ProgramRun ask(const Site& site, const std::string& arguments) {
 Status read_status(const Site& site) {
   static const std::regex cluster_row(R"(^\w+ +(ok|notice|warning|critical) .* yes( |$))");
   static const std::regex server_row(R"(^(db\d):3306 .* (\S+) *$)");
+  static const std::regex consequence(R"(^  also: (?:(\w+):3306: )?.*)");
   static const std::regex problem_line(R"(^(notice|warning|critical): (?:\S+: (\w+):3306: )?.*)");
   const auto ran = ask(site, "status " + site.alias);
   Status status;
@@ -82,6 +85,8 @@ Status read_status(const Site& site) {
       status.states[match[1]] = match[2];
     } else if (std::regex_search(line, match, problem_line)) {
       status.problems.push_back({match[1], match[2], line, ""});
+    } else if (std::regex_search(line, match, consequence) && !status.problems.empty()) {
+      status.problems.push_back({status.problems.back().level, match[1], line, ""});
     } else if (line.starts_with("  -> ") && !status.problems.empty()) {
       status.problems.back().remedy = line.substr(5);
     }
@@ -92,7 +97,8 @@ Status read_status(const Site& site) {
 std::string Status::summary() const {
   std::string lines;
   for (const auto& problem : problems) {
-    if (problem.level != "notice") lines += problem.text + " -> " + problem.remedy + "\n";
+    if (problem.level != "notice" && !problem.text.starts_with("  also: "))
+      lines += problem.text + " -> " + problem.remedy + "\n";
   }
   return lines.empty() ? text : lines;
 }

@@ -3,10 +3,12 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <format>
 #include <fstream>
 #include <ranges>
 #include <regex>
+#include <stdexcept>
 
 #include "report.hpp"
 #include "sandbox/data_template.hpp"

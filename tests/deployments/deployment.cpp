@@ -2,6 +2,7 @@
 #include "deployment.hpp"
 
 #include <algorithm>
+#include <array>
 #include <format>
 #include <ranges>
 

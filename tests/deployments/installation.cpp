@@ -1,11 +1,13 @@
 // Follows protect.md, group.md, migrate.md, route.md, monitor.md and sources.md.
 #include "installation.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <format>
 #include <ranges>
 #include <regex>
 #include <sstream>
+#include <stdexcept>
 
 #include "packages.hpp"
 #include "remedies.hpp"

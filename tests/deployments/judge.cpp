@@ -6,6 +6,8 @@
 #include <format>
 #include <ranges>
 #include <sstream>
+#include <stdexcept>
+#include <utility>
 
 namespace deployments {
 

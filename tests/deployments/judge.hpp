@@ -1,6 +1,8 @@
 // Judges a deployment by its rows and clients, and compares that with what the nodes say.
 #pragma once
 
+#include <vector>
+
 #include "console.hpp"
 
 namespace deployments {

@@ -2,9 +2,14 @@
 #include "life.hpp"
 
 #include <algorithm>
+#include <array>
 #include <format>
 #include <future>
 #include <ranges>
+#include <regex>
+#include <span>
+#include <stdexcept>
+#include <utility>
 
 #include "installation.hpp"
 #include "remedies.hpp"

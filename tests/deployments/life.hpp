@@ -1,6 +1,7 @@
 // The rounds of work and faults that a deployment goes through.
 #pragma once
 
+#include <stdexcept>
 #include <string>
 #include <vector>
 

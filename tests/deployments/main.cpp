@@ -2,9 +2,11 @@
 #include <unistd.h>
 
 #include <boost/program_options.hpp>
+#include <format>
 #include <iostream>
 #include <print>
 #include <ranges>
+#include <stdexcept>
 
 #include "life.hpp"
 #include "sandbox/temporary_directory.hpp"

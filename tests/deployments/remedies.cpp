@@ -5,6 +5,7 @@
 #include <format>
 #include <ranges>
 #include <regex>
+#include <stdexcept>
 
 #include "installation.hpp"
 

@@ -2,9 +2,12 @@
 #include "report.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
+#include <format>
 #include <fstream>
 #include <print>
+#include <regex>
 #include <utility>
 
 #include "sandbox/sql.hpp"

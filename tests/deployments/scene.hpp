@@ -1,6 +1,8 @@
 // What the operator, the work and the faults of a deployment share.
 #pragma once
 
+#include <vector>
+
 #include "judge.hpp"
 
 namespace deployments {

@@ -76,7 +76,7 @@ TEST_CASE("in a user namespace, a user who may run the port forwarder has no ide
   const std::string id = GENERATE("0", "65532", "65534");
   CAPTURE(id);
   const std::vector<std::string> container{"/usr/bin/unshare", "--map-user=" + id, "--map-group=" + id};
-  if (e2e::run({.command = {container[0], container[1], container[2], "true"}}).exit_status != 0) {
+  if (e2e::run({{container[0], container[1], container[2], "true"}, {}}).exit_status != 0) {
     WARN("user namespaces are not available");
     return;
   }
@@ -85,8 +85,9 @@ TEST_CASE("in a user namespace, a user who may run the port forwarder has no ide
   CHECK(ask(server, "/api/health").status == 200);
   CHECK(ask(server, "/api/clusters").status == 401);
   CHECK(ask(server, "/api/disable-global-recoveries").status == 401);
-  const auto created = e2e::run({.command = {e2e::program("orchestrator"), "-config", server.configuration_file(), "-c",
-                                             "create-api-token", "-name", "mine", "-role", "admin"}});
+  const auto created = e2e::run({{e2e::program("orchestrator"), "-config", server.configuration_file(), "-c",
+                                  "create-api-token", "-name", "mine", "-role", "admin"},
+                                 {}});
   INFO(created.errors);
   const auto token = created.output.substr(0, created.output.find('\n'));
   CHECK_THAT(ask(server, "/api/check-global-recoveries", bearer(token)).body, Contains("enabled"));
