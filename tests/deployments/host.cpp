@@ -19,7 +19,7 @@ Host::Host(const sandbox::Hosts& network, std::size_t number, std::string name, 
   const sandbox::Hosts::Visit visit(network, number);
   init_.emplace(sandbox::ProcessOptions{
       .command = {"/usr/bin/env", "unshare", "--mount", "--uts", "--pid", "--fork", "--kill-child",
-                  DEPLOYMENTS_FOLDER "/boot.sh", name_, directory, sandbox::cache_directory() / "servers",
+                  fs::path(DEPLOYMENTS_FOLDER) / "boot.sh", name_, directory, sandbox::cache_directory() / "servers",
                   fs::canonical(e2e::program("")), fs::canonical(e2e::example_hook(""))},
       .log = directory / "boot.log",
       .working_directory = {},

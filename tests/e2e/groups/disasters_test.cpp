@@ -59,8 +59,7 @@ void require_done(const e2e::ProgramRun& run) {
 // For a stopped node without RaftEnabled, which loses its log first.
 void restore_single_node(const e2e::RunningServer& node, const std::string& file) {
   fs::remove_all(node.state_file().string() + ".raft");
-  require_done(
-      e2e::run({.command = {e2e::program("orchestrator"), "-config", node.configuration_file(), "restore", file}}));
+  require_done(e2e::run({{e2e::program("orchestrator"), "-config", node.configuration_file(), "restore", file}, {}}));
 }
 
 std::string new_token(const e2e::RunningServer& node, const std::string& name) {
