@@ -46,6 +46,8 @@ restore_on_orc2() {
   (cd orc2 && follow how-to/maintain.md Restore)
 }
 
+is_listening() { (exec 3<>/dev/tcp/localhost/3000) 2>/dev/null; }
+
 create_token() {
   ORCHESTRATOR_TOKEN=$(cd single && orchestrator -config orchestrator.conf.json -c create-api-token -name root -role admin) &&
     export ORCHESTRATOR_TOKEN
@@ -59,7 +61,8 @@ protect_cluster() {
   mkdir single
   cp orchestrator.conf.json single
   start_node single
-  # Root of a user namespace needs a token; see security.md.
+  # Root of a user namespace needs a token; see security.md. Until the node listens, the command would open its state.
+  await is_listening
   await create_token
   await_ready
   observe $page 'Check readiness'
