@@ -82,13 +82,14 @@ host_settings() {
 }
 
 # Why this server cannot be a donor. mariadb-backup copies the files of the first seven engines (datafile_copy_backup in
-# its source, and "Mariabackup Overview"); the others store no rows here.
+# its source, and "Mariabackup Overview"); the others keep no rows here through a restart.
 host_obstacles() {
   local files
   sql "SELECT 'obstacle', CONCAT('mariadb-backup leaves out the rows of ', TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE,
       '); convert that table to InnoDB') FROM information_schema.TABLES
     WHERE TABLE_SCHEMA NOT IN ('information_schema', 'performance_schema') AND ENGINE NOT IN ('InnoDB', 'Aria', 'MyISAM',
-      'MRG_MyISAM', 'CSV', 'ARCHIVE', 'ROCKSDB', 'BLACKHOLE', 'FEDERATED', 'SPIDER', 'S3', 'SPHINX', 'OQGRAPH') LIMIT 1"
+      'MRG_MyISAM', 'CSV', 'ARCHIVE', 'ROCKSDB', 'BLACKHOLE', 'FEDERATED', 'SPIDER', 'S3', 'SPHINX', 'OQGRAPH',
+      'MEMORY') LIMIT 1"
   find -L "$data" -maxdepth 2 -name '*.isl' -printf "obstacle %P on the donor $outside\n" -quit 2>/dev/null || true
   files=$({ find -L "$data" -maxdepth 2 -name '*.ibd' 2>/dev/null || true; } | wc -l)
   ((files + 50 < $(ulimit -n))) ||

@@ -23,6 +23,8 @@ apply() {
   echo "$4" >"$file"
   if [[ $1 == add ]]; then
     ip address replace "$2" dev "$3" && arping -q -U -c 1 -I "$3" "${2%/*}" 9>&-
+  elif ! ip link show dev "$3" >/dev/null; then
+    return 3
   elif [[ -n $(ip -o address show dev "$3" to "${2%/*}") ]]; then
     ip address del "$2" dev "$3"
   fi
@@ -59,7 +61,7 @@ find_master() {
 master=$(find_master "${@:4}") ||
   { echo "the master's host $ORC_MASTER_HOST is not listed; add it to the arguments of virtual-ip.sh" >&2 && exit 1; }
 declare -A removals
-refused=''
+refused='' lacking=''
 for host in "${@:4}"; do
   [[ $host != "$master" ]] || continue
   remove_from "$host" &
@@ -69,6 +71,7 @@ for host in "${!removals[@]}"; do
   wait "${removals[$host]}"
   case $? in
     0) ;;
+    3) lacking+=" $host" ;;
     254) refused+=" $host" ;;
     255) echo "$host is unreachable, and may still have $address" >&2 && echo 'repeat-after: 5' ;;
     *) echo "cannot remove $address from $host" >&2 && exit 1 ;;
@@ -76,3 +79,4 @@ for host in "${!removals[@]}"; do
 done
 on "$master" add || { echo "cannot add or announce $address on $master" >&2 && exit 1; }
 [[ -z $refused ]] || { echo "cannot log in to$refused, which may still have $address" >&2 && exit 1; }
+[[ -z $lacking ]] || { echo "there is no device $device on$lacking, so $address could not move there" >&2 && exit 1; }

@@ -120,6 +120,7 @@ TEST_CASE("each command requests its path", "[client]") {
       {"instance-status", "instance/db1/3307"},
       {"active-nodes", "health"},
       {"ack-all-recoveries", "ack-all-recoveries?comment=new%20disk"},
+      {"accept-data", "accept-data/db1/3307?comment=new%20disk"},
       {"ack-errant-transactions", "ack-errant-transactions/db1/3307?comment=new%20disk"},
       {"drain", "drain?instances=db1:3307&owner=me"},
       {"undrain", "undrain?instances=db1:3307"},

@@ -68,7 +68,7 @@ e2e::ProgramRun ask(const Site& site, const std::string& arguments) {
 }
 
 Status read_status(const Site& site) {
-  static const std::regex cluster_row(R"(^\w+ +(ok|notice|warning|critical) .* yes( |$))");
+  static const std::regex cluster_row(R"(^\w+ +(ok|notice|warning|critical) .* (yes|no \(lost host\))( |$))");
   static const std::regex server_row(R"(^(db\d):3306 .* (\S+) *$)");
   static const std::regex consequence(R"(^  also: (?:(\w+):3306: )?.*)");
   static const std::regex problem_line(R"(^(notice|warning|critical): (?:\S+: (\w+):3306: )?.*)");
@@ -79,8 +79,9 @@ Status read_status(const Site& site) {
   std::istringstream lines(ran.output);
   std::smatch match;
   for (std::string line; std::getline(lines, line);) {
-    if (std::regex_search(line, cluster_row)) {
+    if (std::regex_search(line, match, cluster_row)) {
       status.promises_failover = true;
+      status.excepts_lost_host = match[2] != "yes";
     } else if (std::regex_search(line, match, server_row)) {
       status.states[match[1]] = match[2];
     } else if (std::regex_search(line, match, problem_line)) {
@@ -91,6 +92,12 @@ Status read_status(const Site& site) {
       status.problems.back().remedy = line.substr(5);
     }
   }
+  // The operator of a Go configuration keeps the default for a silent master, and knows its warning.
+  const auto is_news = [](const Problem& each) {
+    return each.level != "notice" && !each.text.contains("a silent master may still commit");
+  };
+  if (status.exit_status == 1 && !status.problems.empty() && std::ranges::none_of(status.problems, is_news))
+    status.exit_status = 0;
   return status;
 }
 

@@ -46,6 +46,7 @@ struct Status {
   int exit_status = 0;
   std::string text;
   bool promises_failover = false;
+  bool excepts_lost_host = false;             // from that promise
   std::map<std::string, std::string> states;  // of the servers, by name without the port
   std::vector<Problem> problems;
 

@@ -136,7 +136,9 @@ class Player {
       return;
     }
     // The client's own fault stops the writes, and failover.md does not promise to replace a master that answers.
-    if (writes || round_.faults.front().target == "client" || kind == "full-disk" || kind == "restart") return;
+    if (writes || round_.faults.front().target == "client" || kind == "full-disk" || kind == "restart" ||
+        (before.excepts_lost_host && kind != "kill"))
+      return;
     const auto has_every_row = [this](const Database* each) {
       return within(0s, [&] { return scene_.judge.has_acknowledged_rows(*each); });
     };

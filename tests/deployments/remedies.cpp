@@ -40,8 +40,7 @@ std::vector<Step> steps_of(const Problem& problem, bool may_accept_loss) {
   static const std::regex no_remedy(
       "explain|status|readiness|topology|audit|forget|disable-semi-sync-master|ack-lost-protection|--force|--allow "
       "second");
-  static const std::regex mentioned(
-      "use (undrain|start-replica|set-read-only|ack-errant-transactions|rejoin)(?! on one)");
+  static const std::regex mentioned("use (undrain|start-replica|set-read-only|accept-data|rejoin)(?! on one)");
   static const std::regex quoted_statements(R"re((?:on (db\d):3306)?; run "([^"]+)" there)re");
   static const std::regex grant(R"(^[^"]*?(GRANT [^;]* TO [^ ;]+))");
   static const std::regex variables("^(SET GLOBAL .*), and the same in its option file$");
@@ -59,15 +58,13 @@ std::vector<Step> steps_of(const Problem& problem, bool may_accept_loss) {
   }
   for (const auto& match : matches_of(remedy, mentioned)) {
     steps.push_back({command, std::format("orchestrator-client {} {}:3306{}", match.str(1), problem.server,
-                                          match.str(1).starts_with("ack-") ? " -r compared" : "")});
+                                          match.str(1) == "accept-data" ? " -r compared" : "")});
   }
   for (const auto& match : matches_of(remedy, quoted_statements))
     steps.push_back({statements, match[2], match[1].matched ? match.str(1) : problem.server});
   for (const auto& match : matches_of(remedy, grant)) steps.push_back({statements, match[1]});
   for (const auto& match : matches_of(remedy, option_line)) steps.push_back({option, match[1], problem.server});
   for (const auto& match : matches_of(remedy, variables)) steps.push_back({statements, match[1], problem.server});
-  if (remedy.contains("shop.sessions (MEMORY); convert"))
-    steps.push_back({statements, "ALTER TABLE shop.sessions ENGINE = InnoDB"});
   if (remedy == "run ALTER EVENT … DISABLE ON SLAVE there, with sql_log_bin = 0")
     steps.push_back(
         {statements, "SET sql_log_bin = 0; ALTER DEFINER = app EVENT shop.tick DISABLE ON SLAVE", problem.server});
@@ -125,9 +122,13 @@ class Attendance {
 
   void take(const Site& site, const Step& step, const Problem& problem) {
     const auto id = step.id();
-    if (step.text.contains("ack-errant") && !scene_.judge.has_equal_tables(deployment_.server(problem.server))) {
-      failed_.insert(id);
-      return;
+    if (step.text.contains("accept-data")) {
+      if (!scene_.judge.has_equal_tables(deployment_.server(problem.server))) {
+        failed_.insert(id);
+        return;
+      }
+      if (!scene_.has_cause_for_doubt && is_whole())
+        scene_.report.add(Finding::false_alarm, "doubt about equal rows: " + problem.text);
     }
     try {
       if (runs_.contains(id) && runs_.at(id) == 2) throw Refusal(step.text + " is printed again after two runs");
@@ -154,8 +155,6 @@ class Attendance {
       restart_drained(site, server);
     } else {
       server.sql_anyway(step.text | std::views::split(';') | std::ranges::to<std::vector<std::string>>());
-      // Without this, status may show the settings of a server as they were minutes ago.
-      static_cast<void>(ask(site, "failover-readiness " + site.alias));
     }
   }
 

@@ -29,6 +29,8 @@ RunningServer::RunningServer(const Settings& settings, const sandbox::Site& site
       {"SQLite3DataFile", quoted(state_file().string())},
       {"MySQLTopologyUser", quoted(sandbox::topology_account().name)},
       {"MySQLTopologyPassword", quoted(sandbox::topology_account().password)},
+      // Most tests of a silent master have no Durability. null gives the default.
+      {"PreferConsistencyClusterFilters", "[]"},
   };
   // A test has no identity if it calls from another host, or from a user namespace.
   if (site_.hosts != nullptr || is_in_user_namespace()) settings_["AuthenticationMethod"] = quoted("none");
@@ -38,6 +40,7 @@ RunningServer::RunningServer(const Settings& settings, const sandbox::Site& site
 void RunningServer::configure(const Settings& settings) {
   for (const auto& [key, value] : settings) {
     settings_[key] = value;
+    if (value == "null") settings_.erase(key);
   }
   write();
 }

@@ -48,6 +48,10 @@ void Faults::start(Host host) {
 }
 
 void Faults::advance() {
+  for (const auto& [host, since] : shown_at_) {
+    auto& filter = world_.servers[host].filter;
+    if (filter == Server::Filter::unused && judge_.has_watched(host, since)) filter = Server::Filter::drops_rows;
+  }
   for (auto at = starting_.begin(); at != starting_.end();) {
     const auto [host, ready_at] = *at++;
     if (world_.now < ready_at) continue;
@@ -145,7 +149,8 @@ void Faults::promote_by_sql(Host server) {
   }
   const bool is_revoked = world_.state(master) == HostState::down || std::ranges::count(followers, master) > 0;
   const auto& channel = world_.servers[server].channel;
-  if (followers.empty() || !is_revoked || !channel || channel->source != master || !channel->relay_log.empty() ||
+  if (followers.empty() || !is_revoked || world_.servers[server].may_lack_rows || world_.servers[server].log_gap > 0 ||
+      !channel || channel->source != master || !channel->relay_log.empty() ||
       world_.contact(server, master) == Contact::silent || !judge_.has_all_commits(server) || judge_.is_changing())
     return;
   const auto* const source = world_.is_mariadb() ? "master" : "source";
@@ -197,6 +202,47 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     execute_on(server, "SET GLOBAL read_only = 0");
   } else if (verb == "start-receiver") {
     execute_on(server, "START REPLICA IO_THREAD");
+  } else {
+    return disturb_data(verb, server);
+  }
+  return true;
+}
+
+// No node can know of what begins and ends between two probes, so these faults last until a leader has watched them.
+bool Faults::disturb_data(const std::string& verb, Host server) {
+  auto& own = world_.servers[server];
+  const bool is_replica =
+      world_.state(server) == HostState::running && own.channel && server != judge_.writer() && !judge_.is_changing();
+  if (verb == "relax-sync") {
+    execute_on(server, "SET GLOBAL sync_binlog = 0");
+  } else if (verb == "add-account") {
+    if (!is_replica) return true;
+    auto transaction = world_.next_transaction(server);
+    transaction.kind = Transaction::Kind::harmless_statement;
+    world_.commit(server, transaction, WaitingCommit::Owner::server);
+  } else if (verb == "stop-at-error" || verb == "filter") {
+    if (!is_replica) return true;
+    own.fails_to_apply = own.fails_to_apply || verb != "filter";
+    own.filter = verb == "filter" ? Server::Filter::unused : own.filter;
+    own.may_lack_rows = own.may_lack_rows || verb == "filter";
+    shown_at_[server] = world_.now;
+  } else if (verb == "unfilter") {
+    own.filter = Server::Filter::none;
+  } else if (verb == "skip-by-sql") {
+    if (!is_replica || own.channel->applier_error == 0 || own.channel->relay_log.empty() ||
+        !judge_.has_watched(server, shown_at_[server]))
+      return true;
+    const auto& failed = own.channel->relay_log.front().transaction;
+    execute_on(server, (world_.is_mariadb()
+                            ? "SET GLOBAL sql_slave_skip_counter = 1"
+                            : fmt::format("SET SESSION gtid_next = '{}:{}'", uuid_of(failed.origin), failed.sequence)) +
+                           "; START REPLICA");
+  } else if (verb == "reset-logs") {
+    if (!own.is_writable() || !own.process->waiting.empty() || judge_.is_changing() ||
+        !judge_.has_watched(server, Time()))
+      return true;
+    world_.reset_logs(server);
+    for (auto& each : world_.servers) each.may_lack_rows = each.may_lack_rows || &each != &own;
   } else {
     return false;
   }
@@ -260,7 +306,9 @@ void Faults::heal() {
   for (Host host = 0; host < world_.servers.size(); ++host) {
     auto& server = world_.servers[host];
     server.applier_lag = {};
-    if (server.process) server.process->settings.flush_log_at_commit = 1;
+    server.fails_to_apply = false;
+    server.filter = Server::Filter::none;
+    if (server.process) server.process->settings.flush_log_at_commit = server.process->settings.sync_binlog = 1;
     if (stopped_replicas_.contains(host) && server.channel && host != judge_.writer())
       run_command("start-replica", {host});
   }

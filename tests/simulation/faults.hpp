@@ -33,6 +33,7 @@ class Faults {
   bool change_hosts(const std::string& verb, const Hosts& hosts);
   bool disturb(const std::string& verb, const Hosts& hosts);
   bool run_operators_sql(const std::string& verb, Host server);
+  bool disturb_data(const std::string& verb, Host server);
   void run_command(const std::string& verb, const Hosts& hosts);
   void restore();
   void promote_by_sql(Host server);
@@ -46,6 +47,7 @@ class Faults {
   std::function<void(const std::string&)> trace_;
   std::map<Host, Time> starting_;
   std::set<Host> stopped_replicas_;
+  std::map<Host, Time> shown_at_;  // when a filter or an error of the applier began
   Time caused_at_{};
   bool has_operator_acted_ = false;
 };

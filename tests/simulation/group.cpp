@@ -26,6 +26,7 @@ orchestrator::Configuration configuration_of_setup(const WorldOptions& world, st
     "ClusterNameToAlias": {".": "shop"}, "RestoreSettingsAfterRecovery": false,
     "Clusters": [{"Match": "alias=shop", "Protect": true, "RecoverNonWriteableMaster": true,
                   "AutoRejoinDeposedMaster": true, "RestoreSettingsAfterRecovery": true)";
+  if (!world.waits_for_silent_master) text.insert(1, R"("PreferConsistencyClusterFilters": [],)");
   if (world.has_reader) text.insert(1, R"("PublishStreamProcesses": ["true"],)");
   if (world.is_declared) text += world.has_timeout ? R"(, "Durability": "lose")" : R"(, "Durability": "wait")";
   text += world.rewinds ? R"(, "AutoRebuild": "rewind"}], "RebuildSaveDirectory": "saved"})" : "}]}";

@@ -12,7 +12,9 @@ using namespace std::chrono_literals;
 Rows received_rows(const Server& server) {
   auto rows = server.rows;
   if (server.channel) {
-    for (const auto& entry : server.channel->relay_log) rows.set(entry.transaction.row);
+    for (const auto& entry : server.channel->relay_log) {
+      if (entry.transaction.kind == Transaction::Kind::rows) rows.set(entry.transaction.row);
+    }
   }
   return rows;
 }
@@ -35,8 +37,15 @@ std::vector<Host> Judge::possible_replicas() const {
   const auto& master = world_.servers[writer_];
   for (Host host = 0; host < world_.servers.size(); ++host) {
     const auto& server = world_.servers[host];
-    if (host != writer_ && !server.has_crashed_unflushed && (received_rows(server) & ~master.rows).none() &&
-        std::ranges::equal(server.logged, master.logged, std::less_equal())) {
+    auto logged = server.logged;
+    for (const auto& each : server.log) {
+      if (each.kind == Transaction::Kind::harmless_statement && each.origin == host &&
+          each.sequence == server.logged[host])
+        logged[host] = std::min(logged[host], master.logged[host]);
+    }
+    const auto reached = std::max(server.slave_position.sequence, server.channel ? 0 : std::ranges::max(server.logged));
+    if (host != writer_ && !server.has_crashed_unflushed && !server.may_lack_rows && reached >= master.log_gap &&
+        (received_rows(server) & ~master.rows).none() && std::ranges::equal(logged, master.logged, std::less_equal())) {
       found.push_back(host);
     }
   }

@@ -65,6 +65,10 @@ class Judge {
   [[nodiscard]] const topology::ClusterId& cluster() const { return cluster_; }
   [[nodiscard]] bool has_all_commits(Host server) const;
   [[nodiscard]] bool is_readable(Host server) const;
+  // One leader has reached the server for some seconds since then.
+  [[nodiscard]] bool has_watched(Host server, Time since) const {
+    return world_.now - std::max({since, unreadable_at_[server], group_.elected_at()}) > time_to_notice;
+  }
   // A recovery is running, or a node has just changed a server.
   [[nodiscard]] bool is_changing() const;
   // No leader has recorded the writer since a restore, or a promotion by SQL.
@@ -73,7 +77,7 @@ class Judge {
   // By a drain or an operator's downtime.
   [[nodiscard]] bool is_held(Host server) const;
   [[nodiscard]] bool has_holds() const;
-  // The others that have nothing that the writer lacks.
+  // The others that have no row that the writer lacks, are not in doubt, and are not behind a gap in its log.
   [[nodiscard]] std::vector<Host> possible_replicas() const;
 
  private:

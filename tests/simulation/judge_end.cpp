@@ -59,7 +59,7 @@ void Judge::check_end_state(const std::optional<topology::supervisor::ClusterRea
     const bool is_ok = member != status->members.end() && member->state == MemberStatus::State::ok;
     const bool is_sound = follows_writer(host) && !has_other_rows(server, world_.servers[writer_]);
     // Such a member may happen to have the right rows, but no node can know that.
-    const bool may_be_in_doubt = server.has_crashed_unflushed ||
+    const bool may_be_in_doubt = server.has_crashed_unflushed || server.may_lack_rows ||
                                  (member != status->members.end() && has(member->problem, "GTIDs that the rebuild of"));
     if ((is_ok ? !is_sound : is_sound && !may_be_in_doubt) && !is_held(host)) {
       report_("false-status", fmt::format("{} is {}shown as ok{}", name_of(host), is_ok ? "" : "not ",

@@ -59,6 +59,9 @@ bool Judge::may_be_blocked() const {
 }
 
 std::string Judge::why_not_replaced() const {
+  if (world_.options.waits_for_silent_master && !world_.options.is_declared &&
+      world_.contact(group_.last_leader(), writer_) == Contact::silent)
+    return "silent-master";
   if (!may_lose() && unprotected_at_ && committing_time_ - *unprotected_at_ <= time_to_notice)
     return "only-copy-on-master";
   for (const auto& [id, at] : could_acknowledge_at_) {

@@ -33,6 +33,14 @@ const std::map<std::string_view, std::string_view> verbs{{"kill", "h"},
                                                          {"fail-write", ""},
                                                          {"bypass", "s"},
                                                          {"relax-flush", "s"},
+                                                         {"relax-sync", "s"},
+                                                         {"add-account", "s"},
+                                                         {"stop-at-error", "s"},
+                                                         {"skip-query", "s"},
+                                                         {"skip-by-sql", "s"},
+                                                         {"filter", "s"},
+                                                         {"unfilter", "s"},
+                                                         {"reset-logs", "s"},
                                                          {"write-on-replica", "s"},
                                                          {"delete-relay-log", "s"},
                                                          {"stop-applier", "s"},
@@ -104,6 +112,15 @@ constexpr auto kinds_of_fault =
                                      "cut M A & cut M B / bypass M",
                                      "relax-flush M",
                                      "relax-flush R / kill R & start R",
+                                     "relax-sync R / power R & start R",
+                                     "relax-sync A & stop-replica B / power A & start A / kill M",
+                                     "add-account R",
+                                     "add-account A & add-account B / kill M",
+                                     "stop-at-error R / skip-query R",
+                                     "stop-at-error A / skip-by-sql A / kill M",
+                                     "filter R / unfilter R",
+                                     "filter A / unfilter A / kill M",
+                                     "reset-logs M / start-replica R",
                                      "write-on-replica R",
                                      "write-on-replica A / kill M",
                                      "delete-relay-log R",
@@ -184,6 +201,8 @@ void parse_option(std::string_view word, Schedule& schedule) {
     schedule = in_mode(std::move(schedule), word);
   } else if (word == "implied-wait") {
     schedule.world.is_declared = false;
+  } else if (word == "waits-for-silent") {
+    schedule.world.waits_for_silent_master = true;
   } else if (word == "rewind") {
     schedule.world.rewinds = true;
   } else if (word == "reader") {
@@ -199,10 +218,11 @@ void parse_option(std::string_view word, Schedule& schedule) {
   } else if (word.starts_with("seed=")) {
     schedule.seed = static_cast<std::uint32_t>(number_within(value, 0, UINT32_MAX));
   } else {
-    throw std::invalid_argument(fmt::format(
-        "'{}' is not mysql, mariadb, servers=, pace=, retry=, wait, lose, undeclared, implied-wait, rewind, reader, "
-        "standby, sites, role-in-file, full-names, alone= or seed=",
-        word));
+    throw std::invalid_argument(
+        fmt::format("'{}' is not mysql, mariadb, servers=, pace=, retry=, wait, lose, undeclared, implied-wait, "
+                    "waits-for-silent, rewind, reader, "
+                    "standby, sites, role-in-file, full-names, alone= or seed=",
+                    word));
   }
 }
 
@@ -318,6 +338,7 @@ std::string to_string(const Schedule& schedule) {
                           world.servers, schedule.pace.count(), world.connect_retry.count(), schedule.seed);
   if (world.has_timeout) text += world.is_declared ? " lose" : " undeclared";
   if (!world.has_timeout && !world.is_declared) text += " implied-wait";
+  if (world.waits_for_silent_master) text += " waits-for-silent";
   if (world.rewinds) text += " rewind";
   if (world.has_reader) text += " reader";
   if (world.is_standby) text += " standby";
@@ -352,6 +373,7 @@ Schedule random_schedule(std::uint32_t seed) {
   schedule.world.uses_full_names = dice.below(2) == 0;
   schedule = in_mode(std::move(schedule), dice.one_of(modes));
   schedule.world.rewinds = dice.below(3) == 0;
+  schedule.world.waits_for_silent_master = dice.below(2) == 0;
   return schedule;
 }
 

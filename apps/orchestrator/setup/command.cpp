@@ -88,10 +88,10 @@ po::options_description setup_flags(Options& options, Texts& texts) {
       "replaced until a replica has caught up. Default: the master's semi-sync timeout if it has one; else 10 for a "
       "pair");
   add("rebuild", text(texts.rebuild, "CHOICE"),
-      "manual, the default, prepares the rebuild command: a rewind, or else CLONE on MySQL and mariadb-backup over SSH "
+      "manual prepares the rebuild command: a rewind, or else CLONE on MySQL and mariadb-backup over SSH "
       "on MariaDB. "
       "auto also rebuilds an "
-      "old master if no client was told of its extra transactions; rewind does so only "
+      "old master if no client was told of its extra transactions; rewind, the default, does so only "
       "if it needs no copy; off prepares nothing");
   add("account", text(options.account, "NAME"),
       "the account to create; NAME_repl replicates. Default: that of an earlier run, or orchestrator");
@@ -149,7 +149,7 @@ Result<void> check_texts(const Texts& texts, Options& options) {
     options.semi_sync = static_cast<SemiSync>(choice - choices.begin());
   }
   constexpr std::array<std::string_view, 4> rebuilds{"off", "manual", "auto", "rewind"};
-  const auto* const rebuild = std::ranges::find(rebuilds, texts.rebuild.empty() ? "manual" : texts.rebuild);
+  const auto* const rebuild = std::ranges::find(rebuilds, texts.rebuild.empty() ? "rewind" : texts.rebuild);
   if (rebuild == rebuilds.end()) {
     return usage_error("--rebuild takes manual, rewind, auto or off, not '{}'", texts.rebuild);
   }

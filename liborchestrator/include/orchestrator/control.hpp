@@ -31,11 +31,13 @@ class Exchange;
 }
 
 struct ProtectOptions {
+  // If undeclared: that of an earlier call or of the configuration, or else `wait`.
   topology::Durability durability = topology::Durability::undeclared;
   std::optional<bool> auto_rebuild{};
   std::string_view owner{};                                 // shown by health unless the caller has logged in
   std::optional<std::chrono::seconds> write_alone_after{};  // WriteAloneAfterSeconds; zero is never
   bool rewinds_only = false;                                // with auto_rebuild: a copy is made only on request
+  bool leaves_semi_sync = false;  // with an undeclared durability: declare none, instead of `wait`
 };
 
 // Get one from Client::create() or Node::control(). The leader runs each call with the checks, locks, hooks and audit
@@ -236,7 +238,10 @@ class Control {
   // Errors of all that follow: not_found.
   Pending<void> forget(Key instance);
   // Ends the doubt about the server's data, and accepts the errant transactions that it has now.
-  Pending<void> acknowledge_errant(Key replica, std::string_view comment);
+  Pending<void> accept_data(Key replica, std::string_view comment);
+  Pending<void> acknowledge_errant(Key replica, std::string_view comment) {
+    return accept_data(std::move(replica), comment);
+  }
   // The duration must be positive.
   Pending<void> begin_downtime(Key instance, std::string_view owner, std::string_view reason,
                                std::chrono::seconds duration);

@@ -76,6 +76,7 @@ struct ClusterHealth {
   std::string durability_mode{};  // the setting Durability: "wait", "lose", or "" if the cluster has none
   std::optional<topology::supervisor::SourceStatus> source{};  // of a standby or a fed cluster
   std::vector<topology::supervisor::GuestStatus> guests{};
+  bool survives_crash = false;  // the master would be replaced after a crash; can_fail_over also needs a lost host
 };
 
 // In the order of the enumerators.

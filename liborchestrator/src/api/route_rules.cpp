@@ -41,9 +41,10 @@ constexpr std::string_view not_audited;
 // A route that acts and is not listed needs the role operator, implements dry-run, and audits under its own name.
 constexpr auto route_rules = std::to_array<RouteRule>({
     {"abort-operation", RuleKind::by_id, "abort-operation", ""},
+    {"accept-data", RuleKind::usual, "accept-data", "comment"},
     {"access-token", RuleKind::administration, "access-token"},
     {"ack-all-recoveries", RuleKind::usual, "ack-recovery"},
-    {"ack-errant-transactions", RuleKind::usual, "ack-errant-transactions", "comment"},
+    {"ack-errant-transactions", RuleKind::usual, "accept-data", "comment"},
     {"ack-lost-protection", RuleKind::usual, "ack-lost-protection", "comment"},
     {"ack-recovery", RuleKind::usual, "ack-recovery"},
     {"api-tokens", RuleKind::administration, not_audited},

@@ -111,6 +111,7 @@ struct ApiSettings {
   std::function<bool(const topology::Cluster&)> recovers_master = [](const auto&) { return false; };
   std::function<bool(const topology::Cluster&)> recovers_intermediate_master = [](const auto&) { return false; };
   std::function<bool(const topology::Cluster&)> is_protected_by_entry = [](const auto&) { return false; };
+  std::function<bool(const topology::Cluster&)> has_durability = [](const auto&) { return false; };
   std::function<bool(const std::string& hostname)> ignores_for_osc = [](const std::string&) { return false; };
   bool saves_transactions = false;  // RebuildSaveDirectory
   RecoveryFilters recovery_filters;

@@ -285,7 +285,7 @@ Control::Pending<DrainReport> Control::retire_servers(const std::vector<Instance
   return perform<DrainReport>(*this, drain_request("retire", "instances", key_list(servers), options));
 }
 
-Control::Pending<void> Control::acknowledge_errant(Key replica, std::string_view comment) {
+Control::Pending<void> Control::accept_data(Key replica, std::string_view comment) {
   return perform<void>(*this, action_on(replica, "acknowledge-errant", {{"comment", comment}}));
 }
 
@@ -293,6 +293,8 @@ Control::Pending<void> Control::protect(std::string_view cluster, ProtectOptions
   json::object body;
   if (options.durability != topology::Durability::undeclared) {
     body["durability"] = options.durability == topology::Durability::wait ? "wait" : "lose";
+  } else if (options.leaves_semi_sync) {
+    body["durability"] = "none";
   }
   if (!options.owner.empty()) body["owner"] = options.owner;
   if (options.write_alone_after) body["writeAloneAfter"] = std::to_string(options.write_alone_after->count());

@@ -28,6 +28,7 @@ void complete(ClusterHealth& health, const json::value& around) {
   decode(around.at("Cluster"), health.cluster);
   health.master = key_at(around, "MasterKey");
   health.successor = key_at(around, "SuccessorKey");
+  health.survives_crash = flag_at(around, "IsReady");
   for (auto& each : health.problems) {
     if (each.cause && (*each.cause >= health.problems.size() || health.problems[*each.cause].cause)) each.cause.reset();
   }

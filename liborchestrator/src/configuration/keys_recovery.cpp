@@ -83,7 +83,8 @@ constexpr Key recovery_keys[] = {
                                                       "The same for intermediate masters and group members."),
     recovery<&R::prefer_consistency_cluster_filters>(
         "PreferConsistencyClusterFilters",
-        "Clusters whose silent master is not replaced automatically while it may still commit."),
+        "Clusters whose silent master is not replaced automatically while it may still commit. Without this key, "
+        "those are the clusters without a Durability; [] accepts a second writer in all of them."),
     recovery<&R::rebuild_save_directory>(
         "RebuildSaveDirectory",
         "Where the leader saves the transactions that a rebuild destroys, as binary "

@@ -56,6 +56,7 @@ struct RecoverySettings {
   std::vector<std::string> master_cluster_filters;
   std::vector<std::string> intermediate_master_cluster_filters;
   std::vector<std::string> prefer_consistency_cluster_filters;
+  bool is_prefer_consistency_given = false;  // also by the profile of the Kubernetes operators
   std::vector<std::string> stuck_master_cluster_filters;
   std::chrono::seconds stuck_master_timeout{15};
   std::vector<std::string> repair_drift_cluster_filters;

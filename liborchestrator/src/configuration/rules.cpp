@@ -208,6 +208,17 @@ class Rules {
   void check_recovery() {
     auto& recovery = values_.recovery;
     recovery.is_recovery_block_given = given("RecoveryPeriodBlockMinutes") || given("RecoveryPeriodBlockSeconds");
+    recovery.is_prefer_consistency_given =
+        given("PreferConsistencyClusterFilters") || values_.general.profile == Profile::kubernetes_operator;
+    if (!recovery.is_prefer_consistency_given && given("RecoverMasterClusterFilters") &&
+        !recovery.master_cluster_filters.empty() && std::ranges::all_of(recovery.clusters, [](const auto& each) {
+          return each.durability == topology::Durability::undeclared;
+        })) {
+      warning(
+          "RecoverMasterClusterFilters",
+          "a master whose host is lost is not replaced automatically, because it may still commit; declare a "
+          "Durability with orchestrator setup, or accept a second writer with \"PreferConsistencyClusterFilters\": []");
+    }
     if (given("RecoveryPeriodBlockMinutes") && !given("RecoveryPeriodBlockSeconds")) {
       recovery.recovery_block = recovery.recovery_block_minutes;
     }

@@ -63,7 +63,7 @@ inline constexpr std::array all{read_only_master,   former_master, endpoint_wron
       return {name, "The last probe has failed.", "Start the server, or `forget` it."};
     case State::diverged:
       return {name, "The server has transactions that the master lacks, or its [data is in doubt](data-in-doubt.md).",
-              "`rebuild`, or `ack-errant-transactions`"};
+              "`rebuild`, or `accept-data`"};
     case State::outside:
       return {name, "The server does not replicate from the cluster.", "`rejoin`, `relocate` or `attach-replica`"};
     case State::broken:

@@ -53,8 +53,8 @@ class HealthAssessment {
   // The other points that weaken one are advice about settings, or are reported with their members.
   static bool spoils_failover(const Point& point) {
     using enum Point::Kind;
-    constexpr std::array kinds{missing_grants, binary_log,     no_gtid, cannot_follow, login_refused,
-                               hook,           single_failure, rescue,  option_file,   excluded};
+    constexpr std::array kinds{missing_grants, binary_log, no_gtid,     cannot_follow, login_refused, hook,
+                               single_failure, rescue,     option_file, excluded,      admission};
     return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
   }
   [[nodiscard]] bool has_drained_member() const {
@@ -65,7 +65,8 @@ class HealthAssessment {
   static bool suspends(const Point& point) {
     return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
            point.kind == Point::Kind::observe_only || point.kind == Point::Kind::recent_recovery ||
-           point.kind == Point::Kind::durability || point.kind == Point::Kind::unconfirmed;
+           point.kind == Point::Kind::durability || point.kind == Point::Kind::unconfirmed ||
+           (point.kind == Point::Kind::outside_source && prevents(point));
   }
   [[nodiscard]] bool has(Point::Kind kind) const { return find_point(verdict_, kind) != nullptr; }
   // It takes writes, or is a standby whose master answers.
@@ -153,18 +154,23 @@ class HealthAssessment {
   }
 
   void judge_failover() {
-    verdict_.can_fail_over = !is_known() ? Answer::unknown : verdict_.readiness.is_ready() ? Answer::yes : Answer::no;
+    verdict_.can_fail_over = !is_known()                                                     ? Answer::unknown
+                             : verdict_.readiness.is_ready() && !has(Point::Kind::lost_host) ? Answer::yes
+                                                                                             : Answer::no;
     verdict_.failover_state = failover_state();
     const bool is_urgent = verdict_.failover_state == HealthVerdict::FailoverState::not_ready;
     for (const auto& point : verdict_.readiness.points) {
-      if (facts_.is_replaced && point.kind == Point::Kind::downtime) {
-        continue;  // ending it would not help
+      // The end of that downtime would not help.
+      if ((facts_.is_replaced && point.kind == Point::Kind::downtime) ||
+          (point.kind == Point::Kind::outside_source && is_listed(point))) {
+        continue;
       }
       if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
           point.kind == Point::Kind::accounts || point.kind == Point::Kind::durability_setting) {
         add(Aspect::settings, Level::warning, point);
       } else if ((point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) ||
-                 ((point.kind == Point::Kind::only_copy || point.kind == Point::Kind::outside_source) &&
+                 ((point.kind == Point::Kind::only_copy || point.kind == Point::Kind::outside_source ||
+                   point.kind == Point::Kind::lost_host) &&
                   verdict_.readiness.cluster.has_automated_master_recovery)) {
         add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::read_only && point.instance == master_.key() && is_writable(master_) &&

@@ -78,10 +78,13 @@ class WriteAssessment {
   // `recover` makes it. If the replicas have noticed, something else keeps the master from counting as dead.
   void add_probable_outage(const topology::Finding& finding) {
     const bool is_unnoticed = finding.facts.count_valid_receiving_replicas > 0;
+    const bool waits = find(Point::Kind::lost_host) != nullptr;
     add({Aspect::writes, outage_level(), std::string(topology::to_string(Code::unreachable_master)), master_.key(),
          std::string("writes have probably stopped: no node reaches its master") +
              (is_unnoticed ? ", which its replicas have not noticed yet" : ""),
-         is_unnoticed ? dead_master_remedy() : unreadable_master_remedy(0)});
+         waits          ? make_remedy("make sure that it is down or has no clients, then run: ", forced_failover())
+         : is_unnoticed ? dead_master_remedy()
+                        : unreadable_master_remedy(0)});
   }
 
   // The analysis leaves out a master that is in maintenance or ignored, so the probes count as well.

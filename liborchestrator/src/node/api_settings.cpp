@@ -106,6 +106,7 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->recovers_master = cluster_filter(configuration.recovery.master_cluster_filters);
   settings->recovers_intermediate_master = cluster_filter(configuration.recovery.intermediate_master_cluster_filters);
   settings->is_protected_by_entry = protected_by_entry(configuration);
+  settings->has_durability = has_durability(configuration);
   settings->default_port = configuration.topology.default_instance_port;
   settings->candidate_lifetime = configuration.maintenance.candidate_instance_expiry;
   settings->pool_lifetime = configuration.maintenance.instance_pool_expiry;

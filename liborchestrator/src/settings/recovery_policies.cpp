@@ -232,6 +232,12 @@ ClusterFilter protected_by_entry(const Configuration& configuration) {
   return cluster_filter(filters);
 }
 
+ClusterFilter has_durability(const Configuration& configuration) {
+  return [durability = by_cluster(configuration.recovery.clusters, &ClusterEntry::durability)](const auto& cluster) {
+    return durability(cluster) != topology::Durability::undeclared;
+  };
+}
+
 ClientLogins client_logins(const Configuration& configuration) {
   const auto& entries = configuration.recovery.clusters;
   if (std::ranges::all_of(entries, [](const ClusterEntry& each) { return each.client_addresses.empty(); })) return {};
@@ -263,7 +269,9 @@ topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& co
   policy.never_promotes = [patterns = from.promotion_ignore_hostname_filters](const topology::InstanceKey& key) {
     return any_matches(patterns, key.hostname);
   };
-  policy.prefers_consistency = cluster_filter(from.prefer_consistency_cluster_filters);
+  if (from.is_prefer_consistency_given || !from.prefer_consistency_cluster_filters.empty()) {
+    policy.prefers_consistency = cluster_filter(from.prefer_consistency_cluster_filters);
+  }
   policy.patience = [from, own = by_cluster(from.clusters, own_patience)](const topology::Cluster& cluster) {
     return own(cluster).value_or(from.patience_with(cluster.name, cluster.alias, cluster.full_name));
   };

@@ -17,6 +17,8 @@ using ClusterFilter = std::function<bool(const topology::Cluster&)>;
 [[nodiscard]] ClusterFilter cluster_filter(const std::vector<std::string>& filters);
 // The clusters whose entry has Protect. Unlike a filter, that ends with `unprotect`.
 [[nodiscard]] ClusterFilter protected_by_entry(const Configuration& configuration);
+// Those whose entry has a Durability.
+[[nodiscard]] ClusterFilter has_durability(const Configuration& configuration);
 
 [[nodiscard]] topology::supervisor::SupervisorPolicy supervisor_policy(const Configuration& configuration);
 

@@ -217,7 +217,9 @@ class AccountPlanner {
     std::erase(grants, '`');
     for (const auto& [object, names] : privileges) {
       const auto is_granted = [&, suffix = " ON " + object](const std::string& name) {
-        return grants.find(name + ",") != std::string::npos || grants.find(name + suffix) != std::string::npos;
+        // SHOW GRANTS lists columns in any order.
+        return name.ends_with("ssl_type)") ? grants.contains("ssl_type")
+                                           : grants.contains(name + ",") || grants.contains(name + suffix);
       };
       if (!std::ranges::all_of(names, is_granted)) {
         steps.push_back(grant_step(cluster_, server, account, fmt::format("{} ON {}", fmt::join(names, ", "), object)));
@@ -263,6 +265,9 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   if (master.version.is_mariadb()) {  // the file time of this table tells a restore from a crash
     privileges["mysql.help_category"] = {"SHOW VIEW"};
   }
+  // These columns show whether the master's clients could log in to its successor, and hold no password.
+  privileges["mysql.user"] = {master.version.is_mariadb() ? "SELECT (Host, User, plugin, ssl_type)"
+                                                          : "SELECT (Host, User, account_locked, plugin, ssl_type)"};
   AccountPlanner planner(cluster, options, accounts);
   auto done = options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>();
   done = done ? planner.add(accounts.topology, options.account_host, privileges) : done;

@@ -175,14 +175,15 @@ Result<void> check_node_agrees(const Enrollment& chosen, const Cluster& cluster,
                             installation.file.string(), fmt::join(keys, ", "));
 }
 
-ProtectOptions protection_of(const Options& options, const std::string& durability) {
+ProtectOptions protection_of(const Options& options, const std::string& durability, bool is_protected) {
   using enum topology::Durability;
   ProtectOptions protection{.durability = durability.empty()     ? undeclared
                                           : durability == "wait" ? wait
                                                                  : lose,
                             .owner = "setup",
-                            .rewinds_only = options.rebuild == Rebuild::rewind};
-  if (!options.keeps_automatic_rebuild) {
+                            .rewinds_only = options.rebuild == Rebuild::rewind,
+                            .leaves_semi_sync = durability.empty() && !is_protected};
+  if (!options.keeps_automatic_rebuild || (protection.rewinds_only && !is_protected)) {
     protection.auto_rebuild = options.rebuild == Rebuild::automatic || options.rebuild == Rebuild::rewind;
   }
   if (options.write_alone_after.count() > 0) {
@@ -243,10 +244,10 @@ ControlResult<void> enroll(const Cluster& cluster, const Options& options, const
   // `protect` overrides the configuration, so a repetition that chooses nothing must not send it.
   const auto own = std::ranges::find(*clusters, known_alias(installation, cluster), &topology::ClusterInfo::alias);
   const bool chooses = options.semi_sync || options.write_alone_after.count() > 0 || !options.keeps_automatic_rebuild;
-  return own != clusters->end() && own->has_automated_master_recovery && !chooses &&
-                 cluster.master().semi_sync.master_enabled
+  const bool is_protected = own != clusters->end() && own->has_automated_master_recovery;
+  return is_protected && !chooses && cluster.master().semi_sync.master_enabled
              ? done
-             : blocking(node.protect(options.alias, protection_of(options, durability)));
+             : blocking(node.protect(options.alias, protection_of(options, durability, is_protected)));
 }
 
 }  // namespace orchestrator::setup

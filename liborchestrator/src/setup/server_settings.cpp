@@ -249,6 +249,13 @@ class SettingsPlanner {
     add_lines_in_effect(future, *settings);
     if (!server.version.is_mariadb()) {
       lines.insert(lines.end(), {{"gtid_mode", "ON"}, {"enforce_gtid_consistency", "ON"}});
+      // The default name contains the host name, and a renamed server would not find its relay log (MySQL Reference
+      // Manual, "The Relay Log").
+      const auto name = server.hostname.substr(0, server.hostname.find('.')) + "-relay-bin";
+      if (const auto path = cluster_.text(server.key, "SELECT @@relay_log_basename");
+          path && *path == server.data_directory + name) {
+        lines.push_back({"relay_log", name, ServerSetting::Effect::at_next_start});
+      }
     } else {
       // Without it, a replica that crashes twice while its source is down cannot start its replication (error 1201,
       // seen on 10.11.19). With GTIDs, a start deletes the relay log in any case.

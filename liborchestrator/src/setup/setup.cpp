@@ -208,6 +208,14 @@ class ProtectCluster final : public Plan::Work {
           server->key.to_string());
     }
     const auto found = done ? plan_enrollment(cluster, options) : done.error();
+    // The default needs a place for the saved transactions.
+    if (found && options.keeps_automatic_rebuild && options.rebuild == Rebuild::rewind &&
+        (topology::rewind_privileges(cluster.master().version).empty() ||
+         (found->way != Way::new_files &&
+          (!found->installation.configuration ||
+           found->installation.configuration->recovery.rebuild_save_directory.empty())))) {
+      options.rebuild = Rebuild::manual;
+    }
     const auto accounts = found ? plan_accounts(cluster, options, found->accounts) : found.error();
     const auto gtids = accounts ? plan_gtids(cluster, options) : accounts;
     if (gtids) {

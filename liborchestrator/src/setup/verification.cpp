@@ -33,7 +33,8 @@ Result<void> check_grants(Cluster& cluster) {
 std::string describe_readiness(const topology::supervisor::ClusterReadiness& readiness) {
   std::string text = readiness.is_ready() ? "\nReadiness: ready\n" : "\nReadiness: not ready yet\n";
   for (const auto& point : readiness.points) {
-    if (!point.setting && point.kind != topology::supervisor::ReadinessPoint::Kind::undeclared) {
+    if (!point.setting && point.kind != topology::supervisor::ReadinessPoint::Kind::undeclared &&
+        point.kind != topology::supervisor::ReadinessPoint::Kind::lost_host) {
       const auto instance = point.instance.is_valid() ? point.instance.to_string() + ": " : "";
       text += "  " +
               topology::log_text(fmt::format("{}: {}{}{}{}", to_string(point.severity), instance, point.problem,

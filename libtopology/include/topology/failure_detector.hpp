@@ -108,6 +108,8 @@ class FailureDetector {
   [[nodiscard]] std::optional<MasterLastSeen> last_seen(const InstanceKey& master) const;
   // Its last seconds, for the certificate of its recovery; kept as long as it is watched. Empty likewise.
   [[nodiscard]] MasterPings pings(const InstanceKey& master) const;
+  // Only MasterPings::lost_commits.
+  [[nodiscard]] TransactionSet lost_commits(const InstanceKey& master) const;
 
   // Looks anew at master, replicas and voters, and returns the first judgement that is not `wait`; `wait` when the
   // deadline passes before, and cannot_judge for a master that is not watched. For a look just before a recovery opens

@@ -71,7 +71,7 @@ struct FailureEvidence {
   std::chrono::milliseconds patience{0};  // MasterFailoverPatienceMilliseconds
   // How long it may stay silent and still be merely slow.
   std::chrono::milliseconds silence_limit{1500};
-  // Set for masters of the clusters in PreferConsistencyClusterFilters.
+  // Set for a writable master with WatchedMaster::prefers_consistency.
   std::optional<AcknowledgementRule> prefer_consistency{};
 };
 

@@ -111,6 +111,7 @@ struct Instance {
   bool requires_tls = false;            // require_secure_transport
   bool lacks_semi_sync_source = false;  // MySQL: it has only the replica plugin
   std::string gtid_slave_pos;           // MariaDB
+  std::string skipped_errors{};         // replica_skip_errors; "" if it is OFF
 
   // The channel that decides the instance's place in the tree: the default one, else the first that has a valid or
   // detached source. Null when the instance replicates from nowhere.

@@ -52,6 +52,7 @@ struct MasterLastSeen {
   std::uint64_t acknowledged = 0;  // commits that semi-sync replicas have acknowledged (Rpl_semi_sync_*_yes_tx)
   std::chrono::milliseconds unacknowledged_for{0};  // how long commits have waited without any acknowledgement
   bool precedes_shutdown = false;                   // the next ping failed with ER_SERVER_SHUTDOWN
+  std::uint64_t flushed_lsn = 0;                    // MariaDB with semi-sync: Innodb_lsn_flushed
 
   friend bool operator==(const MasterLastSeen&, const MasterLastSeen&) = default;
 };

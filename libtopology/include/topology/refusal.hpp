@@ -53,6 +53,7 @@ enum class Refusal {
   hook_veto,
   failed_fence,
   standby,
+  admission,
 };
 
 // The option that overrides a refusal. "--allow NAME" can replace --force, but never --accept-data-loss.
@@ -153,6 +154,8 @@ inline constexpr std::array refusals{
                "The old master answers and cannot be made read-only"},
     RefusalRow{Refusal::standby, "standby", OverriddenBy::none,
                "The cluster is a standby, which only promote makes writable"},
+    RefusalRow{Refusal::admission, "admission", OverriddenBy::force,
+               "The candidate would refuse the logins of the master's clients"},
 };
 // clang-format on
 

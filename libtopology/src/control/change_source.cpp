@@ -47,12 +47,11 @@ class ChangeOptions {
 
 using TlsText = std::pair<std::string_view, std::string ReplicationTls::*>;
 
-// Empty ones are left out, except to remove what a channel has kept since its TLS was switched off.
+// Empty ones are left out, except to remove what the channel has kept from before.
 void add_tls_texts(ChangeOptions& options, std::initializer_list<TlsText> texts, const ReplicationTls& tls,
                    const ReplicationChannel* before) {
-  const bool is_switched_on = tls.allowed && before != nullptr && !before->tls.allowed;
   for (const auto& [name, text] : texts) {
-    if (!(tls.*text).empty() || (is_switched_on && !(before->tls.*text).empty())) {
+    if (!(tls.*text).empty() || (tls.allowed && before != nullptr && !(before->tls.*text).empty())) {
       options.add(name, quoted(tls.*text));
     }
   }
@@ -183,11 +182,18 @@ ControlStatement mysql_change(const ServerVersion& version, const SourceChange& 
   }
   if (change.tls) {
     // Those that a server of 5.7 does not know are empty there.
-    add_tls_texts(options,
-                  {{"TLS_VERSION", &ReplicationTls::tls_version},
-                   {"TLS_CIPHERSUITES", &ReplicationTls::ciphersuites},
-                   {"PUBLIC_KEY_PATH", &ReplicationTls::source_public_key_path}},
-                  *change.tls, before);
+    add_tls_texts(
+        options,
+        {{"TLS_VERSION", &ReplicationTls::tls_version}, {"PUBLIC_KEY_PATH", &ReplicationTls::source_public_key_path}},
+        *change.tls, before);
+    // The status does not show them, so a replica that is moved keeps its own. An empty list enables none.
+    if (!change.tls->ciphersuites.empty()) {
+      options.add("TLS_CIPHERSUITES", mysql::quoted(change.tls->ciphersuites));
+    } else if (change.tls->allowed && before != nullptr && change.positioning == Positioning::former_primary &&
+               before->source != change.source && change.options.tls_ciphersuites.empty() &&
+               version.number >= VersionNumber{8, 0, 19}) {
+      options.add("TLS_CIPHERSUITES", "NULL");
+    }
   }
   const auto asks_for_key = must_ask_for_public_key(change, before) ? std::optional(true)
                             : change.tls                            ? change.tls->get_source_public_key

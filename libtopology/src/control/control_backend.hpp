@@ -71,6 +71,8 @@ class ControlBackend {
   }
 
   ConnectedServer server;
+  boost::asio::any_io_executor own_executor;
+  ConnectOptions own_options;  // see ServerControl::connect_again()
   std::chrono::steady_clock::duration round_trip{};
   decltype(ConnectOptions::on_statement) on_statement;
   std::function<boost::asio::awaitable<bool>()> renew_lease;  // see ServerControl::hold_lease()

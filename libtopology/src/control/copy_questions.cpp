@@ -85,7 +85,7 @@ std::string copy_evidence_query() {
 // The other engines of the first list store no rows on the server, and the log tables are not replicated.
 std::string unclonable_tables_query() {
   return "SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE, ')') FROM information_schema.TABLES "
-         "WHERE ENGINE NOT IN ('InnoDB', 'PERFORMANCE_SCHEMA', 'BLACKHOLE', 'FEDERATED') "
+         "WHERE ENGINE NOT IN ('InnoDB', 'PERFORMANCE_SCHEMA', 'BLACKHOLE', 'FEDERATED', 'MEMORY') "
          "AND NOT (TABLE_SCHEMA = 'mysql' AND TABLE_NAME IN ('general_log', 'slow_log')) ORDER BY 1";
 }
 

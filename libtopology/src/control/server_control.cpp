@@ -72,21 +72,26 @@ ServerControl::~ServerControl() = default;
 
 asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::open(asio::any_io_executor executor,
                                                                             ConnectOptions options, Deadline deadline) {
-  auto on_statement = std::move(options.on_statement);
-  auto is_outside = options.is_outside;
+  auto on_statement = std::exchange(options.on_statement, nullptr);
   const bool only_observes = options.refuses_changes;
   const bool is_model = options.model != nullptr;
   const auto connect = is_model ? ModelSession::connect : ControlSession::connect;
-  auto connecting = connect(std::move(executor), std::move(options), deadline);
+  auto connecting = connect(executor, options, deadline);
   auto backend = co_await without_throwing(std::move(connecting));
   if (!backend) {
     co_return backend.error();
   }
-  (*backend)->server.is_outside = std::move(is_outside);
+  (*backend)->server.is_outside = options.is_outside;
+  (*backend)->own_executor = std::move(executor);
+  (*backend)->own_options = std::move(options);
   (*backend)->refuses_changes = only_observes && !is_model;
   (*backend)->assumes_privileges = only_observes && is_model;
   (*backend)->on_statement = std::move(on_statement);
   co_return std::unique_ptr<ServerControl>(new ServerControl(std::move(*backend)));
+}
+
+asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::connect_again(Deadline deadline) const {
+  return open(backend_->own_executor, backend_->own_options, deadline);
 }
 
 const InstanceKey& ServerControl::key() const noexcept {

@@ -125,7 +125,7 @@ ProblemWords words_of(Kind kind) noexcept {
               "Check the account, the connection limits and the firewall."};
     case Kind::errant:
       return {"errant", "A replica has errant transactions, so its [data is in doubt](data-in-doubt.md).",
-              "Compare the data, then `rebuild` or `ack-errant-transactions`."};
+              "Compare the data, then `rebuild` or `accept-data`."};
     case Kind::replication_account:
       return {"replication-account",
               "The master has no [account](old-masters.md#the-replication-account) with which to follow its successor.",
@@ -207,11 +207,15 @@ ProblemWords words_of(Kind kind) noexcept {
               "Make one of the two sites a standby with `set-source --standby`."};
     case Kind::admission:
       return {"admission", "The successor would refuse clients that the master admits.",
-              "Raise its `max_connections`, or give it the master's TLS settings and accounts."};
+              "Give it the master's accounts, authentication plugins, TLS settings and limits."};
     case Kind::data_in_doubt:
       return {"data-in-doubt",
               "The master's [data is in doubt](data-in-doubt.md), so no server rejoins it automatically.",
-              "Compare the data, then `ack-errant-transactions`, or replace the master."};
+              "Compare the data, then `accept-data`, or replace the master."};
+    case Kind::lost_host:
+      return {"lost-host",
+              "A crashed master would be replaced, but not one whose [host is lost](failover.md#a-silent-master).",
+              "Declare a `Durability`, start or `forget` the named replica, or move the node."};
     case Kind::standby:
       return {"standby", "The master is read-only, and replicates from outside the cluster.",
               "If that is intended and not declared, `set-source --standby`."};
@@ -253,7 +257,8 @@ std::string_view to_string(PlannedAction::Stage stage) noexcept {
 
 bool is_intended(Kind kind) noexcept {
   return kind == Kind::global_switch || kind == Kind::filter || kind == Kind::downtime || kind == Kind::no_replica ||
-         kind == Kind::durability || kind == Kind::observe_only || kind == Kind::unconfirmed;
+         kind == Kind::durability || kind == Kind::observe_only || kind == Kind::unconfirmed ||
+         kind == Kind::outside_source;
 }
 
 bool ClusterReadiness::is_ready() const noexcept {

@@ -147,6 +147,11 @@ MasterPings FailureDetector::pings(const InstanceKey& master) const {
   return watch ? watch->pings() : MasterPings();
 }
 
+TransactionSet FailureDetector::lost_commits(const InstanceKey& master) const {
+  const auto watch = impl_->find(master);
+  return watch ? watch->lost_commits() : TransactionSet();
+}
+
 asio::awaitable<Judgement> FailureDetector::investigate_master(InstanceKey master, mysql::Deadline deadline) {
   const auto watch = impl_->find(master);
   if (!watch) {

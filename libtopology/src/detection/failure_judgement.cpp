@@ -134,8 +134,8 @@ std::string why_it_may_commit(const EvidenceSummary& facts) {
       counted(facts.may_acknowledge + rule.unknown_replicas, "semi-sync replica", "semi-sync replicas");
   return "it is silent but may still accept writes, because " +
          (rule.required == 0 ? "it is not known to wait for semi-sync replicas" : replicas + " may still reach it") +
-         "; PreferConsistencyClusterFilters matches its cluster, so make sure that it is down or has no clients, then "
-         "run force-master-failover";
+         "; make sure that it is down or has no clients, then run force-master-failover (see "
+         "PreferConsistencyClusterFilters)";
 }
 
 std::string why_dead(const EvidenceSummary& facts) {

@@ -21,7 +21,8 @@ constexpr std::string_view semi_sync_status =
     "'Rpl_semi_sync_master_status', 'Rpl_semi_sync_master_clients', 'Rpl_semi_sync_master_no_tx', "
     "'Rpl_semi_sync_master_yes_tx', 'Rpl_semi_sync_master_wait_sessions', 'Rpl_semi_sync_slave_status', "
     "'Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_source_no_tx', "
-    "'Rpl_semi_sync_source_yes_tx', 'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_replica_status')";
+    "'Rpl_semi_sync_source_yes_tx', 'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_replica_status', "
+    "'Innodb_lsn_flushed')";
 
 bool is_wanted(std::string_view variable) noexcept {
   return variable == "server_id" || variable == "read_only" || variable == "gtid_executed" ||
@@ -96,6 +97,7 @@ std::optional<MasterLastSeen> MasterPing::decode(const mysql::StatementResults& 
   seen.orders_commits = row.flag("binlog_order_commits") || !row.get("binlog_order_commits");
   seen.waiting_sessions = status_number<std::uint32_t>(status, "_wait_sessions");
   seen.acknowledged = status_number<std::uint64_t>(status, "_yes_tx").value_or(0);
+  seen.flushed_lsn = status_number<std::uint64_t>(status, "_lsn_flushed").value_or(0);
   const bool was_enabled = std::exchange(semi_sync_enabled_, seen.semi_sync.master_enabled).value_or(false);
   if (!was_enabled && seen.semi_sync.master_enabled && !seen.semi_sync.master_status) {
     return std::nullopt;

@@ -37,6 +37,7 @@ class MasterWatch : public std::enable_shared_from_this<MasterWatch> {
   [[nodiscard]] std::map<InstanceKey, VoterView::Word> sees_replicas() const;
   [[nodiscard]] const std::optional<MasterLastSeen>& last_seen() const noexcept { return last_seen_; }
   [[nodiscard]] MasterPings pings() const;
+  [[nodiscard]] const TransactionSet& lost_commits() const noexcept { return history_.lost_commits(); }
   [[nodiscard]] const std::vector<std::shared_ptr<ReplicaWatch>>& replicas() const noexcept { return replicas_; }
   static boost::asio::awaitable<Judgement> investigate(std::shared_ptr<MasterWatch> self, mysql::Deadline deadline);
   static boost::asio::awaitable<Result<mysql::ResultSet>> query(std::shared_ptr<MasterWatch> self,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "detection/master_watch.hpp"
+#include "topology/durability.hpp"
 
 namespace topology {
 
@@ -33,7 +34,7 @@ FailureEvidence MasterWatch::evidence() const {
     evidence.replicas.push_back(replica->testimony());
     evidence.replicas.back().is_semi_sync = std::ranges::count(master_.semi_sync_replicas, replica->key()) > 0;
   }
-  if (master_.prefers_consistency) {
+  if (master_.prefers_consistency && !(last_seen_ && last_seen_->read_only)) {
     evidence.prefer_consistency = acknowledgement_rule();
   }
   return evidence;
@@ -41,7 +42,7 @@ FailureEvidence MasterWatch::evidence() const {
 
 // By its latest ping. MariaDB always waits for one replica.
 AcknowledgementRule MasterWatch::acknowledgement_rule() const noexcept {
-  if (!last_seen_ || !last_seen_->semi_sync.master_status || !last_seen_->waits_without_replicas) {
+  if (!last_seen_ || !waits_indefinitely(last_seen_->semi_sync) || !last_seen_->waits_without_replicas) {
     return {};
   }
   const std::size_t clients = last_seen_->semi_sync.master_clients;

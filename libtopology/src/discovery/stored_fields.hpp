@@ -144,7 +144,7 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
          has_replication_credentials, semi_sync, group, attributes, data_directory, replication_filters, binlog_filters,
          is_galera_node, full_hostname, source_hostname, offline_mode, transaction_read_only, gtid_domain_id, started,
          bytes_received, outside_channels, dump_hosts, flushes_data, syncs_binlog, has_recovery_role, connections,
-         max_connections, requires_tls, lacks_semi_sync_source, gtid_slave_pos] = value;
+         max_connections, requires_tls, lacks_semi_sync_source, gtid_slave_pos, skipped_errors] = value;
   visit("key", key);
   visit("version", version);
   visit("server_uuid", server_uuid);
@@ -193,6 +193,7 @@ void each_field(Is<Instance> auto& value, auto&& visit) {
   visit("requires_tls", requires_tls);
   visit("lacks_semi_sync_source", lacks_semi_sync_source);
   visit("gtid_slave_pos", gtid_slave_pos);
+  visit("skipped_errors", skipped_errors);
 }
 
 void each_field(Is<ProbeWarning> auto& value, auto&& visit) {

@@ -29,6 +29,9 @@ class JournaledTerms final : public WriteTerms {
   [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& /*server*/) const override {
     return std::nullopt;
   }
+  [[nodiscard]] Done add_doubt(InstanceKey /*server*/, recovery::DataDoubt /*doubt*/) override {
+    co_return Result<void>();
+  }
   [[nodiscard]] std::optional<recovery::UnflushedProcess> unflushed_process(
       const InstanceKey& /*server*/) const override {
     return std::nullopt;

@@ -60,7 +60,10 @@ mysql::Changes changes_to_restore(const JournaledReplica& prior, const Touched& 
   if (touched.semi_sync) {
     changes.emplace_back(semi_sync_of(prior));
   }
-  if (touched.source && (channel == nullptr || channel->source != prior.source)) {
+  // Without GTIDs, its position in the former source's log is gone, so it stays below the replica that it has read
+  // from.
+  if (touched.source &&
+      (channel == nullptr || (channel->source != prior.source && (channel->uses_gtid() || now.version.is_mariadb())))) {
     changes.emplace_back(change_of_source(prior, prior.source));
   }
   if (switches_applier && applied) {

@@ -51,26 +51,32 @@ boost::asio::awaitable<Result<bool>> is_closed(mysql::ServerControl& server, Bin
   co_return false;
 }
 
-// Since the file began. Each start begins a new one.
-boost::asio::awaitable<Result<bool>> has_crashed(mysql::ServerControl& server, std::string first_file,
-                                                 std::chrono::milliseconds timeout) {
+// RestartFindings::logs_after_crashes since the file began. Each start begins a new one.
+boost::asio::awaitable<Result<std::vector<std::string>>> find_crashes(mysql::ServerControl& server,
+                                                                      std::string first_file,
+                                                                      std::chrono::milliseconds timeout) {
   const std::string listing = "SHOW BINARY LOGS";
   const auto deadline = Clock::now() + timeout;
   const auto files = co_await server.select(listing, listing, deadline);
   if (!files) {
     co_return files.error();
   }
+  std::vector<std::string> logs(files->size() < 2 ? 1 : 0);  // nothing is left of the former process
   for (auto next = files->size(); next-- > 1;) {
     const auto file = files->row(next - 1);
     const BinlogCoordinates end{std::string(file.text("Log_name")),
                                 file.number<std::uint64_t>("File_size").value_or(0)};
-    std::string next_file(files->row(next).text("Log_name"));
-    const auto closed = co_await is_closed(server, end, std::move(next_file), timeout);
-    if (!closed || !*closed || end.file == first_file) {
-      co_return closed ? Result<bool>(!*closed) : closed;
+    const std::string next_file(files->row(next).text("Log_name"));
+    const auto closed = co_await is_closed(server, end, next_file, timeout);
+    if (!closed) {
+      co_return closed.error();
+    }
+    logs.insert(logs.end(), *closed ? 0 : 1, next_file);
+    if (end.file == first_file || (first_file.empty() && !logs.empty())) {
+      break;
     }
   }
-  co_return files->size() < 2;  // nothing is left of the former process
+  co_return logs;
 }
 
 }  // namespace
@@ -135,27 +141,29 @@ boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& s
   co_return now.has_value() && now->file_written == own->file_written;
 }
 
-boost::asio::awaitable<Result<std::optional<recovery::DataDoubt>>> examine_restart(
-    mysql::ServerControl& control, ServerState state, std::optional<recovery::UnflushedProcess> unflushed,
-    std::optional<recovery::DataMark> last_mark, std::chrono::milliseconds statement_timeout) {
+boost::asio::awaitable<Result<RestartFindings>> examine_restart(mysql::ServerControl& control, ServerState state,
+                                                                std::optional<recovery::UnflushedProcess> unflushed,
+                                                                std::optional<recovery::DataMark> last_mark,
+                                                                std::chrono::milliseconds statement_timeout) {
   using recovery::DataDoubt;
-  std::optional<DataDoubt> doubt;
+  RestartFindings found;
   if (unflushed && !is_same_start(unflushed->started, state.started)) {
-    auto crashed = Result<bool>(true);
+    auto logs = Result<std::vector<std::string>>(std::vector<std::string>(1));
     if (state.log_bin) {
-      crashed = co_await has_crashed(control, unflushed->first_log, statement_timeout);
+      logs = co_await find_crashes(control, unflushed->first_log, statement_timeout);
     }
-    if (!crashed) {
-      co_return crashed.error();
+    if (!logs) {
+      co_return logs.error();
     }
-    if (*crashed) {
-      doubt = {DataDoubt::Cause::crash,
-               "has crashed while innodb_flush_log_at_trx_commit or sync_binlog was not 1, or init-rpl-role was SLAVE, "
-               "so its rows may not match its GTIDs"};
+    found.logs_after_crashes = std::move(*logs);
+    if (!found.logs_after_crashes.empty() && !unflushed->keeps_rows) {
+      found.doubt = {DataDoubt::Cause::crash,
+                     format("has crashed while {}, so its rows may not match its GTIDs",
+                            unflushed->setting.empty() ? "it did not flush each commit" : unflushed->setting)};
     }
   }
-  if (doubt || !last_mark || !state.version.is_mariadb() || is_same_start(last_mark->process, state.started)) {
-    co_return doubt;
+  if (found.doubt || !last_mark || !state.version.is_mariadb() || is_same_start(last_mark->process, state.started)) {
+    co_return found;
   }
   const auto deadline = Clock::now() + statement_timeout;
   auto now = co_await read_data_mark(control, deadline);
@@ -164,10 +172,11 @@ boost::asio::awaitable<Result<std::optional<recovery::DataDoubt>>> examine_resta
   }
   now->process = state.started;
   if (const auto change = recovery::describe_replaced_data(state, *last_mark, *now); !change.empty()) {
-    doubt = {DataDoubt::Cause::restore, "seems to be restored from a backup beside its old binary logs: " + change,
-             recovery::originating_on(state, TransactionSet(state.binlog_state))};
+    found.doubt = {DataDoubt::Cause::restore,
+                   "seems to be restored from a backup beside its old binary logs: " + change,
+                   recovery::originating_on(state, TransactionSet(state.binlog_state))};
   }
-  co_return doubt;
+  co_return found;
 }
 
 boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operation, Server& server) {
@@ -182,13 +191,13 @@ boost::asio::awaitable<std::string> describe_doubtful_restart(Operation& operati
     co_return std::string();
   }
   const auto turn = co_await server.take_turn();
-  auto doubt = turn ? Result<std::optional<recovery::DataDoubt>>() : turn.error();
+  auto found = turn ? Result<RestartFindings>() : turn.error();
   if (turn) {
-    doubt = co_await examine_restart(**turn, server.state, std::move(unflushed), std::move(last_mark),
+    found = co_await examine_restart(**turn, server.state, std::move(unflushed), std::move(last_mark),
                                      operation.options.statement_timeout);
   }
-  co_return !doubt ? format("has restarted, and its data cannot be checked ({})", text_of(doubt.error()))
-  : *doubt         ? (*doubt)->reason
+  co_return !found ? format("has restarted, and its data cannot be checked ({})", text_of(found.error()))
+  : found->doubt   ? found->doubt->reason
                    : "";
 }
 

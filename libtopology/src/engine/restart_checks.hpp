@@ -22,9 +22,15 @@ namespace topology::operations {
 [[nodiscard]] boost::asio::awaitable<bool> has_own_files(const Operation& operation, Server& server,
                                                          const Server& successor);
 
+struct RestartFindings {
+  std::optional<recovery::DataDoubt> doubt{};
+  // The binary log files that begin after a crash, the newest first; "" stands for one that is not known.
+  std::vector<std::string> logs_after_crashes{};
+};
+
 // Compares a server that may have restarted with what is on record about its former process. Errors: those of the
 // session.
-[[nodiscard]] boost::asio::awaitable<Result<std::optional<recovery::DataDoubt>>> examine_restart(
+[[nodiscard]] boost::asio::awaitable<Result<RestartFindings>> examine_restart(
     mysql::ServerControl& control, ServerState state, std::optional<recovery::UnflushedProcess> unflushed,
     std::optional<recovery::DataMark> last_mark, std::chrono::milliseconds statement_timeout);
 

@@ -34,6 +34,8 @@ class WriteTerms {
   [[nodiscard]] virtual std::optional<recovery::UnflushedProcess> unflushed_process(
       const InstanceKey& server) const = 0;
   [[nodiscard]] virtual std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& server) const = 0;
+  // Marks the server and the replicas below it, and returns when that is stored.
+  [[nodiscard]] virtual operations::Done add_doubt(InstanceKey server, recovery::DataDoubt doubt) = 0;
   // From the end of its time as a master.
   [[nodiscard]] virtual std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const = 0;
   // It starts with super_read_only whatever its role is, so no role must be persisted there.

@@ -439,8 +439,10 @@ Error Session::Connection::with_known_hang(Error error) const {
 
 Error Session::Connection::lost(Ended how) const {
   if (how == Ended::too_large) {
-    return make_error(Errc::query_failed, options_.server.to_string() + ": the answer to a query is larger than " +
-                                              std::to_string(largest_answer_mebibytes) + " MiB");
+    return {make_error_code(Errc::query_failed),
+            options_.server.to_string() + ": the answer to a query is larger than " +
+                std::to_string(largest_answer_mebibytes) + " MiB",
+            server_errno::client_answer_too_large};
   }
   const auto code = how == Ended::canceled ? Errc::canceled : Errc::timeout;
   return make_error(code, options_.server.to_string() + (how == Ended::canceled ? ": canceled" : ""));

@@ -70,6 +70,8 @@ Instance decode_server(const Row& variables) {
   instance.syncs_binlog = variables.number<std::uint64_t>("sync_binlog").value_or(1) == 1;
   instance.max_connections = variables.number<std::uint32_t>("max_connections").value_or(0);
   instance.requires_tls = variables.flag("require_secure_transport");
+  const auto skipped = variables.get("replica_skip_errors").value_or(variables.text("slave_skip_errors"));
+  instance.skipped_errors = skipped == "OFF" ? "" : skipped;
   const auto has_either = [&](std::string_view name, std::string_view old_name) {
     return variables.get(name) || variables.get(old_name);
   };

@@ -151,7 +151,8 @@ constexpr std::array variable_names{
     "read_only", "super_read_only", "log_bin", "log_slave_updates", "log_replica_updates", "binlog_format",
     "binlog_row_image", "master_info_repository", "offline_mode", "transaction_read_only", "tx_read_only",
     // Crashes and clients
-    "innodb_flush_log_at_trx_commit", "sync_binlog", "max_connections", "require_secure_transport",
+    "innodb_flush_log_at_trx_commit", "sync_binlog", "max_connections", "require_secure_transport", "slave_skip_errors",
+    "replica_skip_errors",
     // GTID
     "gtid_mode", "gtid_executed", "gtid_purged", "gtid_current_pos", "gtid_slave_pos", "gtid_binlog_state",
     "gtid_domain_id",

@@ -44,6 +44,7 @@ inline constexpr unsigned client_unknown_host = 2005;
 inline constexpr unsigned client_server_gone = 2006;
 inline constexpr unsigned client_tls = 2026;
 inline constexpr unsigned client_server_lost = 2013;
+inline constexpr unsigned client_answer_too_large = 2020;
 inline constexpr unsigned client_server_lost_extended = 2055;
 inline constexpr unsigned client_plugin_not_loaded = 2059;
 inline constexpr unsigned client_first = 2000;

@@ -169,11 +169,13 @@ Done find_account(Operation& operation, Server& server, Server& source, Server* 
   const auto* working = example == nullptr ? nullptr : example->state.channel(change.channel);
   const auto* own = server.state.channel(change.channel);
   const bool has_own = own != nullptr && !own->user.empty();
+  const auto own_tls = own != nullptr && own->tls.allowed ? own->tls : ReplicationTls();
   const bool is_own_known_to_work =
       has_own && (working == nullptr || working->user == own->user || own->io_thread == ThreadState::running);
   change.tls = working != nullptr ? std::optional(working->tls) : change.tls;
   // A channel without TLS may be left from an earlier attempt, or from the operator who supplied the account.
-  if (own != nullptr && (own->tls.allowed || !change.tls || !change.tls->allowed)) {
+  // The TLS options of a stopped one may be outdated; only its files are kept.
+  if (own != nullptr && ((own->tls.allowed && is_started(own->io_thread)) || !change.tls || !change.tls->allowed)) {
     change.tls.reset();
   }
   const bool has_table = working != nullptr && !server.state.version.is_mariadb();
@@ -187,6 +189,12 @@ Done find_account(Operation& operation, Server& server, Server& source, Server* 
   }
   if (change.tls && change.tls->allowed && example != nullptr && example != &source) {
     co_await use_own_files(server, *example, *change.tls);
+  }
+  for (const auto file : {&ReplicationTls::ca_file, &ReplicationTls::ca_path, &ReplicationTls::certificate,
+                          &ReplicationTls::key, &ReplicationTls::crl_file, &ReplicationTls::crl_path}) {
+    if (change.tls && !(own_tls.*file).empty()) {
+      (*change.tls).*file = own_tls.*file;
+    }
   }
   // One configured account may not be that of every cluster.
   if (has_table && (!change.credentials ||

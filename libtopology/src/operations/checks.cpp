@@ -180,11 +180,10 @@ std::generator<Server*> best_first(Operation& operation, const std::vector<Serve
 Result<void> check_trusted_master(const Operation& operation, const Server& master) {
   const auto doubt = operation.terms().data_doubt(master.key());
   // One that has stayed read-only after its crash needs a replica to take its place.
-  const bool awaits_successor =
-      doubt && master.state.read_only && doubt->cause != recovery::DataDoubt::Cause::errant_transactions;
+  const bool awaits_successor = doubt && master.state.read_only && doubt->is_from_restart();
   return doubt && !awaits_successor
              ? operation.refuse(Refusal::data_loss, "the master {} {}; compare the data of both, and run {}",
-                                master.key(), doubt->reason, client_command("ack-errant-transactions", master.key()))
+                                master.key(), doubt->reason, client_command("accept-data", master.key()))
              : Result<void>();
 }
 

@@ -176,6 +176,18 @@ Result<Changes> skip_changes(const Server& replica, const ReplicationChannel& ch
                  StartThreads{channel.name, ReplicationThreads::applier}};
 }
 
+// The GTIDs will not show the skip, so the mark is stored first.
+Done record_skip(Operation& operation, Server& replica, std::uint32_t error) {
+  operation.report.warnings.push_back(
+      format("{} will not be promoted until you compare its data and use accept-data, or rebuild it", replica.key()));
+  if (replica.connect_options().model) {
+    co_return Result<void>();
+  }
+  co_return co_await operation.terms().add_doubt(
+      replica.key(), {recovery::DataDoubt::Cause::not_applied,
+                      format("has skipped a transaction that failed with error {}, so it may lack rows", error)});
+}
+
 Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel) {
   const auto seconds = number_of(operation, "the delay", (std::uint64_t{1} << 31U) - 1);
   if (!seconds) {
@@ -287,6 +299,9 @@ Done change_declared_channel(Operation& operation, Server& master, ReplicationCh
   }
   const auto changes = thread_changes(master, channel, kind);
   auto done = changes ? Result<void>() : changes.error();
+  if (done && kind == Kind::skip && source.is_standby) {  // the members of any other cluster remain equal
+    done = co_await record_skip(operation, master, channel.last_sql_errno);
+  }
   for (std::size_t at = 0; done && at < changes->size(); ++at) {
     auto change = std::visit(
         [](const auto& each) -> mysql::Change {
@@ -346,7 +361,12 @@ Done change_replication(Operation& operation, Server& replica) {
     if (!changes) {
       co_return changes.error();
     }
-    done = co_await operation.commit(replica, std::move(*changes));
+    if (kind == Kind::skip) {
+      done = co_await record_skip(operation, replica, channel->last_sql_errno);
+    }
+    if (done) {
+      done = co_await operation.commit(replica, std::move(*changes));
+    }
   } else {
     done = co_await set_source_again(operation, replica, *channel);
   }

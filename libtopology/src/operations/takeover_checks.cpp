@@ -1,4 +1,5 @@
 // What a takeover finds out while the master still takes writes.
+#include "control/login_rules.hpp"
 #include "core/outside_channels.hpp"
 #include "core/pause.hpp"
 #include "engine/acknowledgements.hpp"
@@ -15,6 +16,7 @@
 #include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
+#include "safety/admission.hpp"
 
 namespace topology::operations {
 
@@ -302,6 +304,38 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
   co_return Result<void>();
 }
 
+boost::asio::awaitable<void> read_logins(Server& server, std::optional<mysql::LoginRules>& rules) {
+  if (const auto turn = co_await server.take_turn()) {
+    auto read = co_await mysql::read_login_rules(**turn, Clock::now() + server.login_timeout);
+    rules = read ? std::optional(std::move(*read)) : std::nullopt;
+  }
+}
+
+Done check_admission(Operation& operation, Server& master, Server& candidate) {
+  std::optional<mysql::LoginRules> own;
+  std::optional<mysql::LoginRules> of_master;
+  std::vector<boost::asio::awaitable<void>> readings;
+  readings.push_back(read_logins(candidate, own));
+  readings.push_back(read_logins(master, of_master));
+  co_await recovery::run_all(std::move(readings));
+  if (!own || !of_master || candidate.instance == nullptr || master.instance == nullptr) {
+    co_return Result<void>();
+  }
+  of_master->clients.merge(operation.options.known_clients(master.key()));
+  if (!of_master->accounts.empty()) {
+    of_master->clients.insert(safety::unseen_client);
+  }
+  auto server = *candidate.instance;
+  server.offline_mode = false;  // may_succeed() has judged its present value
+  const auto lockout = safety::find_lockout({server, &*own}, {*master.instance, &*of_master});
+  if (!lockout) {
+    co_return Result<void>();
+  }
+  const auto& warning = operation.report.warnings.emplace_back(format("{}: {}", candidate.key(), lockout->problem));
+  co_return lockout->is_certain ? operation.refuse(Refusal::admission, "{}; {}", warning, lockout->remedy)
+                                : Result<void>();
+}
+
 Done plan_replicas(Operation& operation, Server& master, const std::vector<Server*>& replicas, TakeoverSetup& setup) {
   auto done = co_await find_siblings(operation, master, replicas, setup);
   if (done) {
@@ -367,6 +401,7 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   std::vector<Done> parts;
   parts.push_back(plan_replicas(operation, master, replicas, setup));
   parts.push_back(plan_roles(operation, master, setup));
+  parts.push_back(check_admission(operation, master, candidate));
   if (master.state.version.is_mariadb()) {
     parts.push_back(try_lock_session(master));
   }

@@ -18,9 +18,9 @@ namespace {
 
 using recovery::Step;
 
-class Handover {
+class RoleHandover {
  public:
-  Handover(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment)
+  RoleHandover(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment)
       : operation_(operation),
         plan_(*operation.takeover),
         old_(master),
@@ -50,8 +50,8 @@ class Handover {
   std::optional<mysql::SourceChange> attachment_;   // nothing while the account is not known
 };
 
-void Handover::note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done,
-                    std::string message) {
+void RoleHandover::note(Step step, Clock::time_point begun, const Server& server, const Result<void>& done,
+                        std::string message) {
   if (done) {
     operation_.step(step, begun, server.key(), std::move(message));
   } else {
@@ -59,7 +59,7 @@ void Handover::note(Step step, Clock::time_point begun, const Server& server, co
   }
 }
 
-Handover::Task Handover::publish() {
+RoleHandover::Task RoleHandover::publish() {
   auto begun = Clock::now();
   if (operation_.ports.publish) {
     const auto published = co_await operation_.ports.publish(new_.key());
@@ -75,7 +75,7 @@ Handover::Task Handover::publish() {
 
 // The row locks of an idle transaction would stall its applier. Privileged clients of MariaDB are held off by the lock
 // alone, so it stays until they have stopped coming back.
-Handover::Task Handover::release_old_master() {
+RoleHandover::Task RoleHandover::release_old_master() {
   const auto begun = Clock::now();
   const bool has_privileged_writers =
       old_.lock_session() != nullptr && old_.state.version.is_mariadb() && !old_.connect_options().model;
@@ -102,7 +102,7 @@ Handover::Task Handover::release_old_master() {
   }
 }
 
-Handover::Task Handover::settle_successor(bool replicates) {
+RoleHandover::Task RoleHandover::settle_successor(bool replicates) {
   const auto begun = Clock::now();
   auto done = co_await new_.read();
   replicates = replicates && new_.state.channel(plan_.channel) != nullptr;
@@ -119,7 +119,7 @@ Handover::Task Handover::settle_successor(bool replicates) {
   note(Step::forget_source, begun, new_, done, replicates ? "is a co-master again" : "no longer replicates");
 }
 
-Done Handover::check_movable(Server& sibling, ReplicationChannel channel) const {
+Done RoleHandover::check_movable(Server& sibling, ReplicationChannel channel) const {
   if (may_block(sibling, channel, Stop::change_of_source)) {
     co_await read_blocker(sibling, ApplierBlocker::long_transaction);
   }
@@ -138,7 +138,7 @@ Done Handover::check_movable(Server& sibling, ReplicationChannel channel) const 
 
 // One that fails stays below the old master, through which it can still replicate. If the new master is lost, the
 // replica may have its writes, and stays where a failover finds it.
-Handover::Task Handover::move_sibling(Server& sibling) {
+RoleHandover::Task RoleHandover::move_sibling(Server& sibling) {
   const auto begun = Clock::now();
   auto done = co_await operation_.settle(sibling);
   if (done) {
@@ -172,7 +172,7 @@ Handover::Task Handover::move_sibling(Server& sibling) {
 
 // Its role as a semi-sync source would stall its applier. MySQL takes up to a second to disable that role, and blocks
 // logins meanwhile. So the role is disabled after the siblings have left, and while the receiver connects.
-Done Handover::attach_old_master() {
+Done RoleHandover::attach_old_master() {
   if (is_old_master_lost_) {
     old_.unlock();
     co_return refusal("{} does not answer and is not made a replica; use rejoin when it is back", old_.key());
@@ -221,7 +221,7 @@ Done Handover::attach_old_master() {
 }
 
 // Starts only the receiver, which needs many round trips to connect.
-Done Handover::connect_old_master() {
+Done RoleHandover::connect_old_master() {
   if (!attachment_) {
     auto change = attachment_for(operation_, plan_, new_);
     auto* const example = plan_.siblings.empty() ? nullptr : &operation_.server(plan_.siblings.front());
@@ -243,7 +243,7 @@ Done Handover::connect_old_master() {
   co_return done;
 }
 
-Handover::Task Handover::move_events() {
+RoleHandover::Task RoleHandover::move_events() {
   const auto begun = Clock::now();
   if (!plan_.events.empty()) {
     const auto scheduler = plan_.moves_scheduler ? Scheduler::running : Scheduler::stopped;
@@ -253,7 +253,7 @@ Handover::Task Handover::move_events() {
 }
 
 // Meanwhile a failover may have replaced the successor, which must then be neither published nor recorded.
-Result<void> Handover::check_successor() {
+Result<void> RoleHandover::check_successor() {
   if (const auto term = term_of(operation_, new_); term && term->writer != new_.key() && term->writer != old_.key()) {
     operation_.keep_all();
     return refusal("{} has been replaced by {} meanwhile", new_.key(), term->writer);
@@ -261,7 +261,7 @@ Result<void> Handover::check_successor() {
   return {};
 }
 
-Done Handover::run() {
+Done RoleHandover::run() {
   if (const auto is_master = check_successor(); !is_master) {
     co_return is_master;
   }
@@ -347,7 +347,7 @@ Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling si
 }
 
 Done hand_over(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment) {
-  Handover handover(operation, master, std::move(attachment));
+  RoleHandover handover(operation, master, std::move(attachment));
   const auto done = co_await handover.run();
   co_return done;
 }

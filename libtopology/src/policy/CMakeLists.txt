@@ -18,6 +18,7 @@ target_sources(topology_supervisor PRIVATE
   indirect_replicas.cpp
   imported_cluster.cpp
   intent.cpp
+  log_continuity.cpp
   interlocks.cpp
   interrupted_replicas.cpp
   lost_downtime.cpp
@@ -39,7 +40,6 @@ target_sources(topology_supervisor PRIVATE
   scenario.cpp
   recommendations.cpp
   recovery_history.cpp
-  readiness_admission.cpp
   readiness_data.cpp
   readiness_detection.cpp
   recovery_order.cpp

@@ -18,6 +18,10 @@ BOOST_DESCRIBE_STRUCT(OutsideSource, (),
 
 }  // namespace topology
 
+namespace topology::operations {
+BOOST_DESCRIBE_STRUCT(Handover, (), (old_end, new_start))
+}  // namespace topology::operations
+
 namespace topology::recovery {
 BOOST_DESCRIBE_STRUCT(DataMark, (), (process, flushed_lsn, slave_position, has_source, table_created, file_written))
 BOOST_DESCRIBE_STRUCT(DataDoubt, (), (cause, reason, transactions))
@@ -29,12 +33,14 @@ BOOST_DESCRIBE_STRUCT(DrainedState, (), (was_writable, was_stopped, was_semi_syn
 BOOST_DESCRIBE_STRUCT(Loss, (), (cluster, old_masters, successor, identity, successor_identity, lacks_downtime))
 BOOST_DESCRIBE_STRUCT(DeposedMaster, (),
                       (key, recovery_uid, cluster_id, successor, followers, identity, successor_identity, successor_tls,
-                       successor_options, was_master, is_replaced, had_source, is_demoted, stays_stopped))
+                       successor_options, was_master, is_replaced, had_source, is_demoted, stays_stopped, handover))
 BOOST_DESCRIBE_STRUCT(RaisedLimit, (), (configured, previous, raised))
+BOOST_DESCRIBE_STRUCT(ApplierStop, (), (applied, log))
 BOOST_DESCRIBE_STRUCT(MemberNote, (),
                       (key, cluster, drain, harmless, applier_error, copies, rescue_worked, rescue_error,
                        unflushed_process, data_mark, lost, deposed, rewind, connection_limit, may_hold, is_joining,
-                       unflushed_log, doubt))
+                       unflushed_log, doubt, unflushed_setting, crash_risk, log_gap, applier_stop, filters,
+                       accepted_skips))
 BOOST_DESCRIBE_STRUCT(UndeclaredSource, (), (server, master, options))
 BOOST_DESCRIBE_STRUCT(Guest, (), (server, role, stalled_since, sought_until, stopped_since))
 BOOST_DESCRIBE_STRUCT(LogStart, (), (server, at))

@@ -5,7 +5,6 @@
 #include <chrono>
 
 #include "policy/data_doubts.hpp"
-#include "policy/readiness_admission.hpp"
 #include "policy/stream_replica.hpp"
 #include "recovery/assessment.hpp"
 #include "safety/server_ids.hpp"
@@ -39,7 +38,8 @@ recovery::Contender contender_of(const Node& node, const FleetView& view, const 
   } else if (view.note_on(node.key()).drain) {
     contender.second_choice = "it is drained";
   } else if (const auto* const source = node.master ? view.topology->node(*node.master).instance() : nullptr) {
-    contender.second_choice = why_admits_no_clients(*node.instance(), *source).problem;
+    const auto lockout = safety::find_lockout(view.login_facts(*node.instance()), view.login_facts(*source));
+    contender.second_choice = lockout && lockout->is_certain ? lockout->problem : "";
   }
   for (const auto index : node.replicas) {
     const auto& replica = view.topology->node(index);

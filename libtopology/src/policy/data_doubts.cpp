@@ -10,6 +10,7 @@
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::supervisor {
 
@@ -21,6 +22,29 @@ recovery::Contender noted(const Node& member, const FleetView& view) {
   contender.state = recovery::observed_state(*member.instance());
   add_data_notes(contender, view);
   return contender;
+}
+
+// The nearest filters between the replica and the master, whose own channel is left from its time as a replica.
+std::string filters_above(const Node& replica, const Node* master, const Topology& topology) {
+  for (const auto* node = &replica; node != master && node->instance() != nullptr && node->instance()->is_replica();
+       node = &topology.node(*node->master)) {
+    const auto& filters = node->instance()->primary_channel()->filters;
+    if (!filters.empty() || !node->master || node->is_co_master || node->in_cycle) {
+      return filters;
+    }
+  }
+  return "";
+}
+
+// What the stored mark does not show yet, or need not show.
+std::string describe_unstored(const Node& member, const FleetView& view) {
+  const auto& note = view.note_on(member.key());
+  const auto& server = *member.instance();
+  if (!note.filters.empty() && server.is_replica() && filters_above(member, nullptr, *view.topology).empty()) {
+    return format("has replicated through filters ({}), so it may lack rows", note.filters);
+  }
+  return has_passed_stop(note, server) ? "has continued after an error of its applier, and has not been examined yet"
+                                       : describe_unsent(member, *view.topology);
 }
 
 }  // namespace
@@ -40,7 +64,11 @@ void add_data_notes(recovery::Contender& contender, const FleetView& view) {
   const auto& key = contender.instance->key;
   const auto& note = view.note_on(key);
   contender.may_hold = note.may_hold;
-  contender.doubt = note.doubt ? note.doubt->reason : "";
+  const auto* const member = view.find(key);
+  contender.doubt = note.doubt                                           ? note.doubt->reason
+                    : member != nullptr && member->instance() != nullptr ? describe_unstored(*member, view)
+                                                                         : "";
+  contender.log_gap = note.log_gap;
   contender.unflushed_process = note.unflushed_process;
   contender.harmless = note.harmless;
   contender.has_local_tables = !local_tables_of(*view.annotations, key).empty();
@@ -49,10 +77,12 @@ void add_data_notes(recovery::Contender& contender, const FleetView& view) {
 std::string doubt_about(const Node& member, const FleetView& view) {
   const auto& note = view.note_on(member.key());
   const auto* const server = member.instance();
-  const bool may_have_doubt =
-      server != nullptr && (note.doubt || !note.may_hold.empty() ||
-                            (note.unflushed_process && !is_same_start(*note.unflushed_process, server->started)));
-  return may_have_doubt ? recovery::doubt_about_data(noted(member, view)) : "";
+  if (server == nullptr) {
+    return "";
+  }
+  const bool needs_state = note.doubt || !note.may_hold.empty() || !note.log_gap.empty() ||
+                           (note.unflushed_process && !is_same_start(*note.unflushed_process, server->started));
+  return needs_state ? recovery::doubt_about_data(noted(member, view)) : describe_unstored(member, view);
 }
 
 bool are_harmless(const TransactionSet& errant, const Node& member, const FleetView& view) {
@@ -80,26 +110,99 @@ std::optional<ReadinessPoint> judge_master_data(const Node& master, const FleetV
     return std::nullopt;
   }
   ReadinessPoint point{ReadinessPoint::Severity::weakens, lost_history, master.key(), "it " + doubt->reason};
-  if (master.instance()->read_only && !view.record_of(view.topology->cluster_of(master).id).is_standby()) {
+  if (doubt->is_from_restart() && master.instance()->read_only &&
+      !view.record_of(view.topology->cluster_of(master).id).is_standby()) {
     return with_action(std::move(point), {"force-master-failover", master.key()});
   }
   point.kind = data_in_doubt;
   point.remedy = "compare its data with that of the other members; if it is right, run: ";
-  return with_action(std::move(point),
-                     {.operation = "ack-errant-transactions", .instance = master.key(), .is_conditional = true});
+  return with_action(std::move(point), {.operation = "accept-data", .instance = master.key(), .is_conditional = true});
 }
 
-// MySQL takes its GTIDs from the binary log, or without one from a table that is written with the rows (MySQL Reference
-// Manual, "mysql.gtid_executed Table"). A MariaDB replica always continues from such a table (MariaDB Knowledge Base,
-// "Global Transaction ID"), but its binary log must not be ahead of it.
-bool is_unsafe_in_crash(const Node& member, bool is_or_was_master) {
+// A MariaDB replica with GTIDs continues from a table that is written with its rows, and without GTIDs from a file
+// (MariaDB Knowledge Base, "Global Transaction ID"). MySQL uses such a table only for transactions that it does not log
+// (MySQL Reference Manual, "mysql.gtid_executed Table").
+std::optional<Unflushed> find_unflushed(const Node& member, bool is_or_was_master) {
   const auto& server = *member.instance();
   const auto* const channel = is_or_was_master || member.is_co_master ? nullptr : server.primary_channel();
-  if (!server.log_bin || (channel != nullptr && !server.log_replica_updates)) {
+  const bool has_position_in_table =
+      channel != nullptr && (channel->uses_mariadb_gtid() || (channel->auto_position && !server.log_replica_updates));
+  const bool rolls_back = server.has_recovery_role && !has_position_in_table;
+  if (!server.log_bin || (has_position_in_table && !server.log_replica_updates) ||
+      (server.flushes_data && server.syncs_binlog && !rolls_back)) {
+    return std::nullopt;
+  }
+  const bool keeps_rows = server.flushes_data && !rolls_back && channel == nullptr && !member.is_co_master;
+  return Unflushed{has_position_in_table ? CrashRisk::log
+                   : keeps_rows          ? CrashRisk::masters_log
+                                         : CrashRisk::rows,
+                   !server.flushes_data ? "innodb_flush_log_at_trx_commit was not 1"
+                   : rolls_back         ? "init-rpl-role was SLAVE"
+                                        : "sync_binlog was not 1"};
+}
+
+TransactionSet applied_by(const Instance& replica) {
+  auto applied = TransactionSet::parse(
+      replica.version.flavour, replica.version.is_mariadb() ? replica.gtid_slave_pos : replica.executed_gtid_set);
+  if (!applied || replica.version.is_mariadb()) {
+    return applied ? std::move(*applied) : TransactionSet();
+  }
+  return TransactionSet(recovery::mysql_set(*applied).without_uuids(std::span(&replica.server_uuid, 1)));
+}
+
+// Without GTIDs, only a running applier shows that.
+bool has_passed_stop(const MemberNote& note, const Instance& replica) {
+  if (!note.applier_stop || !replica.is_replica()) {
     return false;
   }
-  const bool continues_from_table = channel != nullptr && channel->uses_mariadb_gtid();
-  return !server.flushes_data || (!continues_from_table && (!server.syncs_binlog || server.has_recovery_role));
+  const auto applied = applied_by(replica);
+  return applied.empty() ? is_started(replica.primary_channel()->sql_thread)
+                         : !note.applier_stop->applied.contains(applied);
+}
+
+bool may_omit(const Node& replica, const FleetView& view) {
+  return !replica.instance()->skipped_errors.empty() || !view.note_on(replica.key()).filters.empty() ||
+         !filters_above(replica, nullptr, *view.topology).empty();
+}
+
+std::optional<recovery::DataDoubt> follow_omissions(MemberNote& note, const Node& replica, const Node& master,
+                                                    const Topology& topology) {
+  constexpr auto cause = recovery::DataDoubt::Cause::not_applied;
+  const auto& server = *replica.instance();
+  const auto filters = filters_above(replica, &master, topology);
+  const bool are_shared =
+      recovery::are_filters_of_master(filters, {master.key(), master.observation->instance, {}}, {});
+  if (const auto former = std::exchange(note.filters, are_shared ? "" : filters);
+      !former.empty() && former != filters && note.filters.empty()) {
+    return recovery::DataDoubt{cause, format("has replicated through filters ({}), so it may lack rows", former)};
+  }
+  if (!server.skipped_errors.empty() && server.skipped_errors != note.accepted_skips) {
+    return recovery::DataDoubt{
+        cause, format("has {}_skip_errors = {}, so it may have skipped changes",
+                      server.version.has_replica_words() && !server.version.is_mariadb() ? "replica" : "slave",
+                      server.skipped_errors)};
+  }
+  return std::nullopt;
+}
+
+// A source checks gtid_purged only when a replica connects (MySQL Reference Manual, "GTID Auto-Positioning"). The
+// default output of mysqldump adds to that variable, and logs nothing.
+std::string describe_unsent(const Node& replica, const Topology& topology) {
+  const auto* const source = replica.master ? topology.node(*replica.master).instance() : nullptr;
+  const auto* const channel = replica.instance()->primary_channel();
+  if (source == nullptr || source->purged_gtid_set.empty() || !replica.observation->check.last_check_valid ||
+      channel == nullptr || !channel->auto_position || !is_started(channel->io_thread) ||
+      source->purged_gtid_set == replica.instance()->purged_gtid_set) {
+    return "";
+  }
+  const auto state = recovery::observed_state(*source);
+  const auto purged = state.purged.subtracted(recovery::originating_on(state, state.purged));
+  const auto unsent = purged.subtracted(recovery::observed_state(*replica.instance()).received);
+  return unsent.empty() ? ""
+                        : format(
+                              "lacks transactions that {} has in gtid_purged and cannot send, as after a dump "
+                              "that was loaded without logging: {}",
+                              source->key, recovery::brief(unsent));
 }
 
 void accept_data(MemberNote& note, const Instance& server, const TransactionSet& errant) {
@@ -108,6 +211,9 @@ void accept_data(MemberNote& note, const Instance& server, const TransactionSet&
     note.data_mark.reset();
   }
   note.doubt.reset();
+  note.log_gap = {};
+  note.applier_stop.reset();
+  note.accepted_skips = server.skipped_errors;
   if (note.unflushed_process && !is_same_start(*note.unflushed_process, server.started)) {
     note.unflushed_process.reset();
   }

@@ -21,8 +21,27 @@ void add_data_notes(recovery::Contender& contender, const FleetView& view);
 [[nodiscard]] std::vector<ReadinessPoint> judge_errant(const recovery::MasterFailure& failure);
 [[nodiscard]] std::optional<ReadinessPoint> judge_master_data(const Node& master, const FleetView& view);
 
-// Whether a crash may leave the member with other rows than its GTIDs stand for.
-[[nodiscard]] bool is_unsafe_in_crash(const Node& member, bool is_or_was_master);
+struct Unflushed {
+  CrashRisk risk = CrashRisk::rows;
+  std::string setting{};  // see UnflushedProcess
+};
+// Nothing if the member survives any crash whole.
+[[nodiscard]] std::optional<Unflushed> find_unflushed(const Node& member, bool is_or_was_master);
+
+// The position of a replica's applier, without the replica's own writes on MariaDB.
+[[nodiscard]] TransactionSet applied_by(const Instance& replica);
+// Whether the applier has moved on since MemberNote::applier_stop.
+[[nodiscard]] bool has_passed_stop(const MemberNote& note, const Instance& replica);
+
+// Notes the replication filters on the path from the master. Returns a doubt once they are gone, or if the replica
+// skips errors.
+[[nodiscard]] std::optional<recovery::DataDoubt> follow_omissions(MemberNote& note, const Node& replica,
+                                                                  const Node& master, const Topology& topology);
+// Whether follow_omissions() could find anything.
+[[nodiscard]] bool may_omit(const Node& replica, const FleetView& view);
+
+// Why the replica lacks transactions that its source can no longer send, although it replicates; "" if it does not.
+[[nodiscard]] std::string describe_unsent(const Node& replica, const Topology& topology);
 
 // An operator has compared the data, and takes it for the master's.
 void accept_data(MemberNote& note, const Instance& server, const TransactionSet& errant);

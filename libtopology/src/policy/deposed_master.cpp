@@ -59,9 +59,27 @@ void DeposedMaster::follow(const DeposedMaster& latest) {
   successor_identity = latest.successor_identity;
   successor_tls = latest.successor_tls;
   successor_options = latest.successor_options;
+  handover = latest.recovery_uid == recovery_uid ? handover : std::nullopt;
 
   is_replaced = latest.is_replaced;
 }
+
+namespace {
+
+std::optional<operations::Handover> read_handover(const Recovery& recovery,
+                                                  std::span<const recovery::JournalEntry> entries) {
+  std::string applied;
+  for (const auto& entry : entries) {
+    for (const auto& [name, value] : entry.facts) {
+      applied = name == "applied" && entry.instance == recovery.successor ? value : applied;
+    }
+  }
+  const auto end = parse_binlog_coordinates(applied);
+  const auto start = parse_binlog_coordinates(recovery.successor_coordinates);
+  return end && start ? std::optional(operations::Handover{*end, *start}) : std::nullopt;
+}
+
+}  // namespace
 
 std::vector<DeposedMaster> replaced_by(const Recovery& recovery, const std::vector<InstanceKey>& may_be_writable,
                                        std::span<const recovery::JournalEntry> entries, const RecoveryOrder& order) {
@@ -83,6 +101,7 @@ std::vector<DeposedMaster> replaced_by(const Recovery& recovery, const std::vect
     master.second_writer_since = recovery.ended_at;
     servers.push_back(master);
     servers.back().is_demoted = order.is_takeover();
+    servers.back().handover = read_handover(recovery, entries);
     servers.back().stays_stopped = order.is_takeover() && !order.command.ends_with("-auto");
   }
   master.was_master = false;
@@ -182,6 +201,7 @@ operations::Request rejoin_request(const Topology& topology, const DeposedMaster
   request.siblings = master.followers;
   request.tls = master.successor_tls;
   request.channel_options = master.successor_options;
+  request.handover = master.handover;
 
   const auto successor = topology.find(master.successor);
   if (!successor) {
@@ -190,6 +210,7 @@ operations::Request rejoin_request(const Topology& topology, const DeposedMaster
   const auto present = topology.writable_master(topology.cluster_of(topology.node(*successor)));
   if (present && topology.node(*present).key() != master.key) {
     request.destination = topology.node(*present).key();
+    request.handover = request.destination == master.successor ? request.handover : std::nullopt;
   }
   std::vector<InstanceKey> replicas;
   for (const auto index : topology.node(*topology.find(*request.destination)).replicas) {

@@ -60,6 +60,7 @@ struct DeposedMaster {
   // cluster.
   std::optional<SystemTime> second_writer_since{};
   std::optional<SystemTime> serves_alone_since{};
+  std::optional<operations::Handover> handover{};  // to `successor`, without GTIDs
 
   // Of this server and the successor.
   [[nodiscard]] KnownIdentities identities() const;

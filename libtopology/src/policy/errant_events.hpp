@@ -1,15 +1,22 @@
 // Finds out from the events of a binary log whether errant transactions have changed rows.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "topology/detail/log_event.hpp"
 #include "topology/server_version.hpp"
 #include "topology/transaction_set.hpp"
 
 namespace topology::supervisor {
+
+// The GTID of an event that begins a transaction, which is empty for an anonymous one; nothing for any other event.
+[[nodiscard]] std::optional<TransactionSet> gtid_of(const mysql::LogEvent& event, Flavour flavour);
+// The set in a Gtid_list or Previous_gtids event; nothing for any other event.
+[[nodiscard]] std::optional<TransactionSet> logged_before(const mysql::LogEvent& event, Flavour flavour);
 
 // Pure. An event that it does not know counts as a change.
 class ErrantEvents {
@@ -22,23 +29,29 @@ class ErrantEvents {
   // Returns whether further events are needed.
   bool take(const mysql::LogEvent& event);
 
-  // "the table app.orders"; "" if no change was found.
-  [[nodiscard]] const std::string& changed() const noexcept { return changed_; }
+  [[nodiscard]] bool has_changed_data() const noexcept { return !changed_.empty(); }
+  // "have changed the table app.orders (2 transactions, GTIDs up to 0-2-9; first: DELETE FROM orders WHERE id = ...)".
+  // A statement is cut before its first value.
+  [[nodiscard]] std::string describe_changes() const;
   [[nodiscard]] bool has_seen_all() const;
   // Of the last GTID event, from which a later examination can continue.
   [[nodiscard]] std::uint64_t position() const noexcept { return position_; }
 
  private:
   [[nodiscard]] bool includes_wanted(const TransactionSet& logged) const;
-  [[nodiscard]] std::string change_by(const mysql::LogEvent& event) const;
+  void examine(const mysql::LogEvent& event);
 
   Flavour flavour_;
   TransactionSet errant_;
   TransactionSet known_;
   std::set<std::string> local_tables_;
   TransactionSet seen_;
-  bool is_wanted_ = false;  // the present transaction
-  std::string changed_;
+  bool is_wanted_ = false;               // the present transaction
+  std::set<std::string> changed_;        // tables; "" stands for any that a statement does not name
+  std::vector<std::string> statements_;  // the first that have changed data
+  std::string annotation_;               // the statement of the following row events
+  std::uint64_t transactions_ = 0;
+  std::size_t events_since_change_ = 0;
   std::uint64_t position_ = 0;
 };
 

@@ -8,6 +8,7 @@
 
 #include "policy/cluster_record.hpp"
 #include "policy/overdue_probe.hpp"
+#include "safety/admission.hpp"
 #include "topology/analysis.hpp"
 #include "topology/failure_detector.hpp"
 #include "topology/recovery/intermediate_master_recovery.hpp"
@@ -26,6 +27,8 @@ struct LastChange {
   std::set<ClusterId> awaited_by{};  // a recovery of these clusters first waits for a later probe
 };
 using LastChanges = std::map<InstanceKey, LastChange>;
+// As last read. Those of a master outlast its failure.
+using KnownLogins = std::map<InstanceKey, mysql::LoginRules>;
 
 // One moment of the fleet. Topology and annotations are not null.
 struct FleetView {
@@ -35,7 +38,8 @@ struct FleetView {
   std::shared_ptr<const ClusterRecords> records{};  // the present ones; may be null
   std::shared_ptr<const LastChanges> changes{};     // likewise
   std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
-  bool are_recoveries_disabled = false;  // as the global switch was last read
+  bool are_recoveries_disabled = false;         // as the global switch was last read
+  std::shared_ptr<const KnownLogins> logins{};  // may be null
 
   // Null for an unknown server.
   [[nodiscard]] const Node* find(const InstanceKey& server) const {
@@ -45,6 +49,11 @@ struct FleetView {
 
   [[nodiscard]] const MemberNote& note_on(const InstanceKey& server) const {
     return supervisor::note_on(*notes, server);
+  }
+
+  // The server has been probed.
+  [[nodiscard]] safety::LoginFacts login_facts(const Instance& server) const {
+    return {server, logins && logins->contains(server.key) ? &logins->at(server.key) : nullptr};
   }
 
   // The maximum while a change is in progress.

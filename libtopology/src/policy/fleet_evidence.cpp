@@ -33,7 +33,7 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
     }
     master.patience = settings.patience(cluster);
     master.is_intermediate = node.upstream() && !node.is_co_master;
-    master.prefers_consistency = !master.is_intermediate && settings.prefers_consistency(cluster);
+    master.prefers_consistency = !master.is_intermediate && waits_for_silent_master(node, topology, settings);
     master.needs_acknowledgements = !master.is_intermediate && rules_of(settings.durability(cluster)).needs_proof;
     for (const auto index : replicas) {
       const auto& replica = topology.node(index);
@@ -45,6 +45,19 @@ std::vector<WatchedMaster> masters_to_watch(const Topology& topology, const Supe
     masters.push_back(std::move(master));
   }
   return masters;
+}
+
+bool waits_for_silent_master(const Node& master, const Topology& topology, const SupervisorPolicy& settings) {
+  const auto& cluster = topology.cluster_of(master);
+  if (settings.prefers_consistency) {
+    return settings.prefers_consistency(cluster);
+  }
+  // A group has its own election, and the master of a standby has no clients that write.
+  const auto* const server = master.instance();
+  const bool is_exempt =
+      server != nullptr && (!server->group.name.empty() || (server->read_only && !server->outside_channels.empty()));
+  return !is_exempt && settings.durability(cluster) == Durability::undeclared &&
+         settings.analysis.recovers_master(cluster);
 }
 
 AnalysisEvidence evidence_of(const FleetView& view) {

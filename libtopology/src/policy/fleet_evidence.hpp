@@ -28,4 +28,8 @@ using recovery::observed_state;
 [[nodiscard]] std::vector<const Cluster*> clusters_with_failures(
     const Topology& topology, const std::unordered_map<InstanceKey, Judgement>& judgements);
 
+// See WatchedMaster::prefers_consistency. Under `wait`, the write term keeps a silent master from committing.
+[[nodiscard]] bool waits_for_silent_master(const Node& master, const Topology& topology,
+                                           const SupervisorPolicy& settings);
+
 }  // namespace topology::supervisor

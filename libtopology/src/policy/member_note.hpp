@@ -48,6 +48,21 @@ struct Loss {
   friend bool operator==(const Loss&, const Loss&) = default;
 };
 
+// What a crash can do to a server that does not flush each commit. The numbers are stored.
+enum class CrashRisk {
+  rows,
+  log,          // it stores its replication position with its rows
+  masters_log,  // it flushes its rows, which count as long as it stays the master
+};
+
+// Where an applier has stopped with an error.
+struct ApplierStop {
+  TransactionSet applied{};
+  BinlogCoordinates log{};  // in the replica's own binary log, at or before that point
+
+  friend bool operator==(const ApplierStop&, const ApplierStop&) = default;
+};
+
 // Most servers have none.
 struct MemberNote {
   InstanceKey key{};
@@ -69,11 +84,25 @@ struct MemberNote {
   bool is_joining = false;                        // it is being added to `cluster`, and has not replicated yet
   std::string unflushed_log{};
   std::optional<recovery::DataDoubt> doubt{};
+  std::string unflushed_setting{};
+  CrashRisk crash_risk = CrashRisk::rows;
+  TransactionSet log_gap{};                   // see Contender::log_gap
+  std::optional<ApplierStop> applier_stop{};  // until it is known whether the applier has skipped the transaction
+  std::string filters{};                      // of the member or of a replica above it, which the master lacks
+  std::string accepted_skips{};               // the Instance::skipped_errors that an operator has accepted
+
+  // A mark from a restart replaces any other. The mark of errant transactions yields, because a rewind can remove it.
+  void add_doubt(recovery::DataDoubt added) {
+    if (!doubt || added.is_from_restart() || doubt->cause == recovery::DataDoubt::Cause::errant_transactions) {
+      doubt = std::move(added);
+    }
+  }
 
   [[nodiscard]] bool is_empty() const {
     return !drain && harmless.empty() && applier_error == 0 && copies == 0 &&
            rescue_worked == std::chrono::sys_seconds() && rescue_error.empty() && !unflushed_process && !data_mark &&
-           !lost && !deposed && !connection_limit && may_hold.empty() && !is_joining && !doubt;
+           !lost && !deposed && !connection_limit && may_hold.empty() && !is_joining && !doubt && log_gap.empty() &&
+           !applier_stop && filters.empty() && accepted_skips.empty();
   }
 
   void show_applier_error(ServerState& server) const {

@@ -62,7 +62,7 @@ std::vector<NodeIndex> left_with(const Node& old_master, const Topology& topolog
 
 Remedy remedy_for_errant(const Node& replica) {
   const auto remedy = make_remedy("compare its data with the master's; if the transactions are harmless, use ",
-                                  mention({"ack-errant-transactions", replica.key()}));
+                                  mention({"accept-data", replica.key()}));
   return replica.instance()->version.is_mariadb()
              ? remedy
              : make_remedy(remedy, " or ", mention({"gtid-errant-inject-empty", replica.key()}));
@@ -125,7 +125,9 @@ class MemberAssessment {
               {node.observation->check.last_check_valid ? "" : "start it with read_only"}};
     }
     if (operators_downtime(view_, key) != nullptr) {
-      return {drain_of(key, view_) ? State::drained : State::downtimed};
+      return !drain_of(key, view_) ? Judged{State::downtimed}
+             : needs_repair(node)  ? judge_running(node)
+                                   : Judged{State::drained};
     }
     if (view_.note_on(key).drain && downtime == nullptr) {
       return {State::drained, "is still drained, and its downtime has ended",
@@ -140,14 +142,26 @@ class MemberAssessment {
       return {State::unreachable, describe(Problem::last_check_invalid, node, topology_),
               &node == &master_ ? Remedy() : remedy_for_failed_probe(key, check.error_number)};
     }
+    return judge_running(node);
+  }
+
+  // A drain excuses a server that is down or stopped, but undrain cannot correct these.
+  [[nodiscard]] bool needs_repair(const Node& node) const {
+    const auto has_failed = [](const ReplicationChannel& each) {
+      return each.last_sql_errno != 0 || each.last_io_errno == 1236 || each.last_io_errno == 13114;
+    };
+    return node.observation->check.last_check_valid &&
+           (view_.note_on(node.key()).doubt || std::ranges::any_of(node.instance()->channels, has_failed));
+  }
+
+  [[nodiscard]] Judged judge_running(const Node& node) const {
+    const auto& key = node.key();
     if (const auto* const destroyed = destroyed_gtids_on(node, view_); destroyed != nullptr && &node != &master_) {
       return judge_semi_sync_replica(node, *destroyed);
     }
     // Errant transactions that are still there are reported with the state of its replication.
     if (auto doubt = doubt_about(node, view_); !doubt.empty() && &node != &master_ && !has_only_errant_doubt(node)) {
-      return {State::diverged, std::move(doubt),
-              make_remedy("compare its data with the master's; if it is equal, use ",
-                          mention({"ack-errant-transactions", key}))};
+      return judge_doubt(node, std::move(doubt));
     }
     if (node.cluster == master_.cluster) {
       return judge_replication(node);
@@ -164,6 +178,32 @@ class MemberAssessment {
                                                      "; if it has left on purpose, use ", mention({"forget", key}))};
   }
 
+  // The advisor adds the rebuild. Only a server that replicates can be compared with its master.
+  [[nodiscard]] Judged judge_doubt(const Node& node, std::string problem) const {
+    const auto& stored = view_.note_on(node.key()).doubt;
+    const auto accept = mention({"accept-data", node.key()});
+    if (!stored) {
+      return {State::diverged, std::move(problem)};
+    }
+    if (node.cluster == master_.cluster) {
+      return {State::diverged, std::move(problem),
+              make_remedy("compare its data with the master's; if it is equal, use ", accept)};
+    }
+    if (const auto missing = master_.instance() == nullptr ? TransactionSet()
+                                                           : recovery::own_missing(observed_state(*node.instance()),
+                                                                                   observed_state(*master_.instance()));
+        !missing.empty()) {
+      return {State::diverged,
+              format("{}; it has lost its own transactions up to {}, which replication would not return", problem,
+                     recovery::brief(missing))};
+    }
+    return {State::diverged, std::move(problem),
+            make_remedy(stored->cause == recovery::DataDoubt::Cause::crash
+                            ? "if its host kept running, and innodb_flush_log_at_trx_commit was not 0, use "
+                            : "if you know that its data is right, use ",
+                        accept)};
+  }
+
   [[nodiscard]] bool has_only_errant_doubt(const Node& node) const {
     const auto& doubt = view_.note_on(node.key()).doubt;
     return doubt && doubt->cause == recovery::DataDoubt::Cause::errant_transactions && errant_.contains(node.key());
@@ -174,7 +214,7 @@ class MemberAssessment {
     return {State::diverged, recovery::describe(destroyed),
             is_issued_again(destroyed, master_)
                 ? make_remedy("the master has the same GTIDs, so compare their data; if it is equal, use ",
-                              mention({"ack-errant-transactions", node.key()}))
+                              mention({"accept-data", node.key()}))
                 : Remedy()};
   }
 
@@ -206,7 +246,8 @@ class MemberAssessment {
     if (const auto errant = errant_.find(node.key());
         errant != errant_.end() && (note.doubt || !are_harmless(errant->second, node, view_))) {
       return {State::diverged,
-              with_rest(format("{}has errant transactions: {}", is_writable ? "is writable and " : "", errant->second)),
+              with_rest((is_writable ? "is writable and " : "") +
+                        (note.doubt ? note.doubt->reason : format("has errant transactions: {}", errant->second))),
               remedy_for_errant(node)};
     }
     if (is_stranded && !is_writable) {

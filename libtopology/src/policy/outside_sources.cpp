@@ -335,7 +335,7 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
          format("its channel from {} has the filter {}, which its successor would not get", source->server, filter),
          "add the filter to the option file of every member"});
   } else if (const auto others = undeclared_sources_of(master, declared, *view.topology); !others.empty()) {
-    points.push_back({Severity::weakens, Kind::outside_source, master.key(),
+    points.push_back({Severity::prevents, Kind::outside_source, master.key(),
                       "it replicates from " + others + ", outside this cluster; its successor would not",
                       "declare the source with set-source"});
   }

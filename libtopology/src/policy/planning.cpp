@@ -31,10 +31,14 @@ void assume_level_receivers(recovery::MasterFailure& failure) {
                                                                                                        : nullptr;
   };
   TransactionSet retrieved;
+  BinlogCoordinates furthest;
   for (const auto& replica : failure.replicas) {
     if (const auto* channel = receiving_channel(replica); channel != nullptr && replica.state.channels.size() == 1) {
       const auto set = TransactionSet::parse(replica.state.version.flavour, channel->retrieved_gtid_set);
       retrieved = set ? retrieved.united(*set) : retrieved;
+      if (is_from(*channel, failure.lost) && (furthest.empty() || furthest < channel->read_coordinates)) {
+        furthest = channel->read_coordinates;
+      }
     }
   }
   // The master may have been probed after the cluster's first transaction, and its replicas before.
@@ -47,6 +51,10 @@ void assume_level_receivers(recovery::MasterFailure& failure) {
     replica.was_read_only = false;
     if (receiving_channel(replica) != nullptr) {
       replica.state.received = replica.state.received.united(retrieved);
+      if (auto& channel = replica.state.channels.front();
+          recovery::lacks_gtids(replica) && is_from(channel, failure.lost) && channel.read_coordinates < furthest) {
+        channel.read_coordinates = furthest;
+      }
       // The successor gets what this one has, or the choice is refused.
       failure.policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
     }
@@ -99,6 +107,7 @@ recovery::MasterFailure ordered_master_failure(const FleetView& view, const Fail
   if (view.record_of(details.finding.cluster.id).is_standby()) {  // the successor fetches the rest from the source
     failure.policy.acceptable_loss = failure.policy.acceptable_loss.value_or(recovery::default_acceptable_loss);
   }
+  failure.policy.has_markers = static_cast<bool>(details.settings.recovery.pseudo_gtid.is_marker);
   failure.policy.requested = order.candidate;
   failure.policy.accept_any_loss = order.accept_data_loss;
   failure.policy.force = order.force;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "core/format.hpp"
@@ -14,7 +15,6 @@
 #include "policy/own_settings.hpp"
 #include "policy/planning.hpp"
 #include "policy/readiness_action.hpp"
-#include "policy/readiness_admission.hpp"
 #include "policy/readiness_data.hpp"
 #include "policy/readiness_detection.hpp"
 #include "policy/readiness_inputs.hpp"
@@ -224,12 +224,15 @@ class Assessment {
   // The probes of the replicas count as they are, however level their receivers seem.
   void add_known_loss(const FailureDetails& details) {
     auto failure = ordered_master_failure(facts_.view, details, RecoveryOrder());
-    if (!keeps_known_commits(failure.lost, failure.policy) || !facts_.pings) {
+    if (!facts_.pings) {
       return;
     }
     add_observed_states(topology_, failure.replicas);
     failure.lost.pings = facts_.pings(master_.key());
-    add(judge_known_commits(failure.lost, failure.replicas, topology_));
+    const auto allowed = keeps_known_commits(failure.lost, failure.policy) || failure.lost.rules.needs_proof
+                             ? 0
+                             : failure.policy.acceptable_loss.value_or(recovery::default_acceptable_loss);
+    add(judge_known_commits(failure.lost, failure.replicas, topology_, allowed));
   }
 
   // The narrowest command that would find a successor for a master that is down.
@@ -237,15 +240,28 @@ class Assessment {
     if (master_.observation->check.last_check_valid) {
       return std::nullopt;
     }
+    auto& allow = failure.policy.allow;
+    const auto has_successor = [&] {
+      return choose_successor(failure.lost, failure.replicas, failure.policy).successor.has_value();
+    };
     for (const bool accepts_loss : {false, true}) {
-      for (const auto& allow : {std::vector<std::string>(), std::vector{std::string(info(Refusal::place).name)}}) {
-        failure.policy.allow = allow;
-        failure.policy.accept_any_loss = accepts_loss;
-        if (choose_successor(failure.lost, failure.replicas, failure.policy).successor) {
-          return Action{
-              .operation = "recover", .instance = master_.key(), .allow = allow, .accept_data_loss = accepts_loss};
+      using enum Refusal;
+      constexpr std::array overridable{no_binary_log,  binlog_filters, outside_channel, lag, applier_behind,
+                                       promotion_rule, place};
+      allow = overridable | std::views::transform([](Refusal each) { return std::string(info(each).name); }) |
+              std::ranges::to<std::vector>();
+      failure.policy.accept_any_loss = accepts_loss;
+      if (!has_successor()) {
+        continue;
+      }
+      for (const auto each : overridable) {
+        std::erase(allow, info(each).name);
+        if (!has_successor()) {
+          allow.emplace_back(info(each).name);
         }
       }
+      return Action{
+          .operation = "recover", .instance = master_.key(), .allow = allow, .accept_data_loss = accepts_loss};
     }
     return std::nullopt;
   }
@@ -273,14 +289,15 @@ class Assessment {
     const bool needs_proof = std::exchange(failure.lost.rules.needs_proof, false);
     auto choice = choose_successor(failure.lost, failure.replicas, failure.policy);
     failure.lost.rules.needs_proof = needs_proof;  // a missing proof is a point of its own
-    if (choice.successor) {
-      add_known_loss(details);
-    } else {
+    if (!choice.successor) {
       override_ = find_override(failure);
     }
     const auto ping = facts_.last_ping ? facts_.last_ping(master_.key()) : std::nullopt;
     std::ranges::move(judge_data(master_, failure, choice, *facts_.view.notes, ping),
                       std::back_inserter(result_.points));
+    if (choice.successor && !std::ranges::contains(result_.points, Kind::durability, &Point::kind)) {
+      add_known_loss(details);
+    }
     find_marker_followers(failure, choice);
     std::ranges::move(judge_errant(failure), std::back_inserter(result_.points));
     add_locks(failure.replicas, choice);
@@ -327,9 +344,14 @@ class Assessment {
     if (choice_.successor) {
       add(missing_witness(master_, facts_));
       add_reuse(*choice_.successor);
+      const auto& successor = *facts_.view.find(*choice_.successor)->instance();
       if (master_.instance() != nullptr) {
-        add(judge_admission(*facts_.view.find(*choice_.successor)->instance(), settings_of(*choice_.successor),
-                            *master_.instance(), settings_of(master_.key())));
+        if (auto lockout = safety::find_lockout(facts_.view.login_facts(successor),
+                                                facts_.view.login_facts(*master_.instance()))) {
+          add(lockout->is_certain ? Severity::prevents : Severity::weakens, Kind::admission, successor.key,
+              std::move(lockout->problem), std::move(lockout->remedy));
+        }
+        add(judge_lost_host(master_, successor, facts_));
       }
       return;
     }

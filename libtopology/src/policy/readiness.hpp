@@ -44,6 +44,8 @@ struct ReadinessFacts {
   std::vector<ClusterId> blocked_moves{};  // where a recent recovery blocks that of an intermediate master
   std::function<std::optional<MasterLastSeen>(const InstanceKey&)> last_ping{};  // may be empty
   std::function<MasterPings(const InstanceKey&)> pings{};                        // likewise
+  bool has_promotion_hook = false;  // PostMasterFailoverProcesses or PostFailoverProcesses
+  std::string hostname{};           // of this node
 
   // Null if a recovery could log in to the server.
   [[nodiscard]] const RefusedLogin* refused_login(const InstanceKey& server) const;

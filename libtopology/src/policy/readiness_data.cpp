@@ -27,6 +27,7 @@ class DataPoints {
       : master_(*master.instance()),
         answers_(master.observation->check.last_check_valid),
         is_stalled_(last_ping && last_ping->unacknowledged_for.count() > 0),
+        has_markers_(failure.policy.has_markers),
         lost_(failure.lost),
         replicas_(failure.replicas),
         choice_(choice),
@@ -156,6 +157,8 @@ class DataPoints {
     if (reason.empty() && !master_.semi_sync.master_enabled && is_excluded &&
         !recovery::doubt_about_successor(replica, lost_, replicas_).empty()) {
       reason = "has data in doubt";
+    } else if (reason.empty() && is_excluded && recovery::lacks_gtids(replica) && !has_markers_) {
+      reason = "has neither GTIDs nor Pseudo-GTID markers";
     }
     if (reason.empty() || channel == nullptr || (channel->sql_delay.count() == 0 && !is_excluded)) {
       return;
@@ -177,6 +180,7 @@ class DataPoints {
   const Instance& master_;
   bool answers_;
   bool is_stalled_;  // its commits get no acknowledgement
+  bool has_markers_;
   const recovery::LostMaster& lost_;
   const std::vector<recovery::Contender>& replicas_;
   const recovery::Choice& choice_;
@@ -195,7 +199,7 @@ std::vector<ReadinessPoint> judge_data(const Node& master, const recovery::Maste
 
 std::optional<ReadinessPoint> judge_known_commits(const recovery::LostMaster& lost,
                                                   std::span<const recovery::Contender> replicas,
-                                                  const Topology& topology) {
+                                                  const Topology& topology, std::uint64_t allowed_loss) {
   const auto check_of = [&](const InstanceKey& key) { return topology.node(*topology.find(key)).observation->check; };
   const bool answers = check_of(lost.key).last_check_valid;
   std::optional<std::uint64_t> least;
@@ -205,7 +209,7 @@ std::optional<ReadinessPoint> judge_known_commits(const recovery::LostMaster& lo
     const auto missing = recovery::count_missing(known, replica->state.received.united(replica->state.executed));
     least = std::min(missing, least.value_or(missing));
   }
-  if (least.value_or(0) == 0) {
+  if (least.value_or(0) <= allowed_loss) {
     return std::nullopt;
   }
   return ReadinessPoint{ReadinessPoint::Severity::prevents, ReadinessPoint::Kind::durability, lost.key,

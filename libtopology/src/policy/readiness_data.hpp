@@ -21,6 +21,6 @@ namespace topology::supervisor {
 // compared with the master's pings from before its own probe. Pure.
 [[nodiscard]] std::optional<ReadinessPoint> judge_known_commits(const recovery::LostMaster& lost,
                                                                 std::span<const recovery::Contender> replicas,
-                                                                const Topology& topology);
+                                                                const Topology& topology, std::uint64_t allowed_loss);
 
 }  // namespace topology::supervisor

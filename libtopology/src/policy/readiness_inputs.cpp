@@ -73,7 +73,7 @@ std::optional<ReadinessPoint> unstable_filters(const Cluster& cluster, const std
     renamed.alias = cluster.alias == cluster.name ? renamed.name : cluster.alias;
     std::vector<std::string_view> unstable;
     for (const auto& [setting, matches] : filters) {
-      if ((*matches)(cluster) && !(*matches)(renamed)) {
+      if (*matches && (*matches)(cluster) && !(*matches)(renamed)) {
         unstable.emplace_back(setting);
       }
     }
@@ -102,11 +102,14 @@ ReadinessPoint missing_durability(const Instance& master, const SupervisorPolicy
                 master.semi_sync.master_timeout.count())
           : "replication is asynchronous, so a failover loses the commits of the last second, and all that it commits "
             "while it is cut off";
-  const auto& file = policy.configuration_file;
   return ReadinessPoint{ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::undeclared, master.key,
-                        "no Durability is declared: " + cost,
-                        shell_command("orchestrator setup {}", master.key.to_string()) +
-                            (file.empty() ? "" : shell_command(" --config {}", file)) + " --apply"};
+                        "no Durability is declared: " + cost, setup_command(master, policy)};
+}
+
+std::string setup_command(const Instance& master, const SupervisorPolicy& policy) {
+  const auto& file = policy.configuration_file;
+  return shell_command("orchestrator setup {}", master.key.to_string()) +
+         (file.empty() ? "" : shell_command(" --config {}", file)) + " --apply";
 }
 
 std::optional<ReadinessPoint> missing_account(const Node& master, const std::vector<const Node*>& candidates,

@@ -27,5 +27,6 @@ namespace topology::supervisor {
 
 // What a failover of a cluster without a durability would cost, and the command that declares one.
 [[nodiscard]] ReadinessPoint missing_durability(const Instance& master, const SupervisorPolicy& policy);
+[[nodiscard]] std::string setup_command(const Instance& master, const SupervisorPolicy& policy);
 
 }  // namespace topology::supervisor

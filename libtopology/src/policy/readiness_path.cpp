@@ -5,7 +5,9 @@
 #include <iterator>
 
 #include "core/format.hpp"
+#include "policy/fleet_evidence.hpp"
 #include "policy/readiness_action.hpp"
+#include "policy/readiness_inputs.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {
@@ -72,6 +74,14 @@ void add_blockers(Points& points, const Node& master, const Finding& death, cons
 
 void add_program(Points& points, const Node& master, const ReadinessFacts& facts) {
   std::ranges::copy(facts.program.points, std::back_inserter(points));
+  if (facts.policy.recovery.promotion != recovery::Promotion::writable && !facts.has_promotion_hook &&
+      !facts.view.record_of(facts.view.topology->cluster_of(master).id).is_standby()) {
+    points.push_back({prevents,
+                      PointKind::hook,
+                      {},
+                      "ApplyMySQLPromotionAfterMasterFailover is false, and no hook would make the successor writable",
+                      "remove that key, or add PostMasterFailoverProcesses"});
+  }
   if (facts.state_server && master.instance() != nullptr &&
       is_same_server(*facts.state_server, identity_of(*master.instance()))) {
     const bool has_other_nodes = facts.policy.has_other_nodes || facts.program.has_other_voters;
@@ -120,6 +130,29 @@ void add_targets(Points& points, const std::string& alias, const ReadinessFacts&
 }
 
 }  // namespace
+
+std::optional<ReadinessPoint> judge_lost_host(const Node& master, const Instance& successor,
+                                              const ReadinessFacts& facts) {
+  const auto& server = *master.instance();
+  const auto is_here = [&](const Instance& each) {
+    return !facts.hostname.empty() &&
+           each.hostname.substr(0, each.hostname.find('.')) == facts.hostname.substr(0, facts.hostname.find('.'));
+  };
+  if (is_here(server) && !is_here(successor) && !facts.policy.has_other_nodes && !facts.program.has_other_voters) {
+    return ReadinessPoint{weakens, PointKind::lost_host, server.key,
+                          "the only node runs on its host, so nothing would replace it if that host failed",
+                          "move the node to another host, or run three nodes"};
+  }
+  if (!server.read_only && !waits_indefinitely(server.semi_sync) &&
+      waits_for_silent_master(master, *facts.view.topology, facts.policy)) {
+    return ReadinessPoint{weakens, PointKind::lost_host, server.key,
+                          "it would not be replaced if its host were lost, because a silent master may still commit",
+                          "to accept a second writer, leave the cluster out of PreferConsistencyClusterFilters, which "
+                          "may be []; to rule one out, run: " +
+                              setup_command(server, facts.policy)};
+  }
+  return std::nullopt;
+}
 
 std::vector<ReadinessPoint> check_path(const Node& master, const Finding& death, const ReadinessFacts& facts) {
   Points points;

@@ -10,4 +10,9 @@ namespace topology::supervisor {
 [[nodiscard]] std::vector<ReadinessPoint> check_path(const Node& master, const Finding& death,
                                                      const ReadinessFacts& facts);
 
+// A point if the loss of the master's host would leave the cluster without a master, although a crash would not. Both
+// servers have been probed. Pure.
+[[nodiscard]] std::optional<ReadinessPoint> judge_lost_host(const Node& master, const Instance& successor,
+                                                            const ReadinessFacts& facts);
+
 }  // namespace topology::supervisor

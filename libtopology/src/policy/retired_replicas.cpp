@@ -32,7 +32,7 @@ std::vector<ReadinessPoint> retired_replica_points(const ClusterRecord& record, 
   std::vector<ReadinessPoint> points;
   for (const auto& replica : replicas_that_may_reconnect(record, view)) {
     points.push_back(
-        with_action({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::single_failure, replica,
+        with_action({ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::lost_host, replica,
                      "it may be running as a semi-sync replica, so a master that only stops answering would "
                      "not be replaced automatically",
                      "start it; if it is gone for good, run: "},

@@ -22,9 +22,10 @@ Repair repair_by(operations::Request request, Activity activity, std::string pro
       .backoff = {1s, 10s}};
 }
 
-// How the server flushes says nothing about the data that it has.
+// How the server flushes, and a gap in its old logs, say nothing about the data that it has.
 bool is_plain(MemberNote note) {
   note.unflushed_process.reset();
+  note.log_gap = {};
   return note.is_empty();
 }
 

@@ -53,6 +53,8 @@ void read_sets(AssessedCandidate& candidate, const Situation& situation) {
   auto errant = situation.history.errant(contender);
   const bool is_trusted = are_harmless(errant.transactions, contender) && doubt_about_data(contender).empty();
   candidate.serves = is_trusted ? served_by(candidate, executed, situation) : TransactionSet();
+  candidate.serves_by_markers = is_trusted && can_apply && lacks_gtids(contender) && contender.state.log_bin &&
+                                contender.state.log_replica_updates;
   candidate.foreign = std::move(errant.foreign);
   const auto* channel = source_channel(contender.state, lost);
   if (channel != nullptr && is_from(*channel, lost)) {

@@ -23,6 +23,7 @@ struct AssessedCandidate {
   BinlogCoordinates received_log;      // how far it received the master's binary log
   bool has_uncounted = false;          // only received_log tells what it holds: it has no GTIDs for it
   bool may_have_acknowledged = false;  // what only it has may have been acknowledged to a client
+  bool serves_by_markers = false;      // it has no GTIDs, and logs all that it has received
   std::size_t lost_followers = 0;      // replicas that could not follow it
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return contender->state.key; }

@@ -17,6 +17,14 @@ std::string doubt_about_data(const Contender& server) {
   if (server.unflushed_process && !is_same_start(*server.unflushed_process, server.state.started)) {
     return "has restarted after it ran without flushing each commit, and has not been examined yet";
   }
+  if (!server.state.channels.empty() && !server.state.received.contains(server.log_gap)) {
+    return "has lost transactions in a crash, and has not received them again: " + brief(server.log_gap);
+  }
+  const auto* const probed = server.instance == nullptr ? nullptr : server.instance->primary_channel();
+  if (const auto* const now = probed == nullptr ? nullptr : server.state.channel(probed->name);
+      now != nullptr && !probed->filters.empty() && !now->has_filters) {
+    return "had replication filters at its last probe (" + probed->filters + "), so it may lack rows";
+  }
   const auto* const destroyed = find_destroyed(server.state, server.may_hold);
   return destroyed == nullptr ? "" : describe(*destroyed);
 }
@@ -37,6 +45,10 @@ TransactionSet with_each(const TransactionSet& set, const TransactionSet& transa
   auto all = mariadb_position(set);
   std::ranges::for_each(gtids_of(*transactions.mariadb()), [&](const MariadbGtid& gtid) { all.add(gtid); });
   return TransactionSet(std::move(all));
+}
+
+TransactionSet own_missing(const ServerState& server, const ServerState& master) {
+  return originating_on(server, logged_by(master)).subtracted(server.executed.united(logged_by(server)));
 }
 
 TransactionSet history_of(const Instance& master, std::uint32_t writer) {

@@ -12,11 +12,17 @@ namespace topology::recovery {
 // The stored mark of a member. Only a rebuild or an operator removes it.
 struct DataDoubt {
   // The numbers are stored.
-  enum class Cause { crash, errant_transactions, restore };
+  enum class Cause {
+    crash,
+    errant_transactions,
+    restore,
+    not_applied,  // it has the GTID of a transaction that it has skipped, filtered, or taken for another one
+  };
   Cause cause = Cause::crash;
   std::string reason{};           // follows the server's name
   TransactionSet transactions{};  // the errant ones if they are known, or its own in the old logs of a restore
 
+  [[nodiscard]] bool is_from_restart() const noexcept { return cause == Cause::crash || cause == Cause::restore; }
   friend bool operator==(const DataDoubt&, const DataDoubt&) = default;
 };
 
@@ -24,6 +30,8 @@ struct DataDoubt {
 struct UnflushedProcess {
   std::chrono::sys_seconds started{};
   std::string first_log{};  // the binary log file in which it was first seen to write; "" if that is not known
+  std::string setting{};    // "sync_binlog was not 1"; "" if that is not known
+  bool keeps_rows = false;  // a crash can damage only its binary log
 };
 
 // What every operation asks before the server becomes a successor, a source or a donor. Follows the server's name; ""
@@ -34,6 +42,10 @@ struct UnflushedProcess {
 [[nodiscard]] bool has_each(const TransactionSet& set, const TransactionSet& transactions);
 // The union, with the last MariaDB GTID of each server id.
 [[nodiscard]] TransactionSet with_each(const TransactionSet& set, const TransactionSet& transactions);
+
+// The transactions of the server's own that the master has, and that the server lacks. Replication would not return
+// them, because a replica skips events with its own server_id.
+[[nodiscard]] TransactionSet own_missing(const ServerState& server, const ServerState& master);
 
 // The transactions of a master. MariaDB does not know who wrote those that it has applied without logging them, so they
 // count as those of `writer`, which may have been its master.

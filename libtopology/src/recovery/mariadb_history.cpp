@@ -91,7 +91,8 @@ class MariadbHistory final : public MasterHistory {
       }
       transactions.add(gtid);
       const auto before = std::max(known, last_before(gtid, server.state.binlog_state));
-      is_counted = is_counted && before != 0;
+      // A later transaction of another server hides the one that came before.
+      is_counted = is_counted && before != 0 && server.state.binlog_state.domain(gtid.domain) == gtid;
       errant.count += gtid.sequence - before;
     }
     errant.transactions = TransactionSet(transactions);

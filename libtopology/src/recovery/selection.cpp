@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "following.hpp"
 #include "ranking.hpp"
@@ -60,6 +62,27 @@ const AssessedCandidate* best_source(const AssessedCandidate& replica, const Can
   const AssessedCandidate* best = nullptr;
   for (const auto& source : candidates.all) {
     if (can_catch_up(replica, source, lost) && (best == nullptr || order(source) < order(*best))) {
+      best = &source;
+    }
+  }
+  return best;
+}
+
+// Without GTIDs. A replica that an earlier round or leader has moved below another one may not have caught up yet.
+const AssessedCandidate* source_by_markers(const AssessedCandidate& replica, const Candidates& candidates,
+                                           const LostMaster& lost, bool may_move) {
+  const auto* const channel = source_channel(replica.contender->state, lost);
+  const AssessedCandidate* best = nullptr;
+  if (channel == nullptr || !lacks_gtids(*replica.contender)) {
+    return best;
+  }
+  for (const auto& source : candidates.all) {
+    if (source.serves_by_markers && replica.received_log.empty() && channel->source == source.key()) {
+      return &source;
+    }
+    if (may_move && source.serves_by_markers &&
+        (best == nullptr ? replica : *best).received_log < source.received_log &&
+        can_fetch_from(*replica.contender, *source.contender, lost)) {
       best = &source;
     }
   }
@@ -126,13 +149,17 @@ Selection select_successor(Field field, const Candidates& candidates, const Lost
   }
   // What a candidate would discard outweighs its rank. That takes a pass over all replicas, and is mostly nothing.
   std::optional<std::uint64_t> least_discarded;
-  for (const auto& [rank, candidate] : ranked) {
+  // A search for markers takes time and may fail, so it is the last resort.
+  const auto ways = policy.has_markers && !policy.accept_any_loss ? std::vector{0, 1} : std::vector{0};
+  for (const auto& [pass, candidate] : std::views::cartesian_product(ways, std::views::values(ranked))) {
     if (least_discarded == 0U) {
       break;
     }
     Selection next{candidate, best_source(*candidate, candidates, lost, ranking), most.has, candidate->has, ""};
     if (next.source != nullptr) {
       next.result = next.result.united(next.source->serves);
+    } else {
+      next.source = source_by_markers(*candidate, candidates, lost, pass == 1);
     }
     auto discarded = find_discarded(next, candidates, lost);
     if (!least_discarded || discarded.count < *least_discarded) {

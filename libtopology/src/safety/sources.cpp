@@ -327,6 +327,11 @@ Objections may_replicate(const Contender& replica, const Contender& source, cons
   }
   if (const auto gap = recovery::find_gap_in_log(source.state, *facts.position); !gap.empty()) {
     found.push_back({Refusal::purged_logs, format("{} cannot continue its replication: it {}", source.state.key, gap)});
+  } else if (!facts.position->contains(source.log_gap)) {
+    found.push_back(
+        {Refusal::purged_logs,
+         format("{} cannot continue its replication: since a crash, its binary log is complete only after {}",
+                source.state.key, recovery::brief(source.log_gap))});
   }
   return found;
 }

@@ -112,7 +112,7 @@ void check_rewind(FedCluster& shop) {
   old.execute("INSERT INTO app.written VALUES (-1)");
   REQUIRE(follows(old, shop.source));
   shop.start_node();
-  REQUIRE(shop.dba.sees({"status", "shop"}, 1, "has 1 transaction"));
+  REQUIRE(shop.dba.sees({"status", "shop"}, 1, "has transactions that the master lacks"));
   REQUIRE(shop.dba.sees({"rebuild", old.endpoint(), "--method", "rewind", "--accept-data-loss"}, 0, "rewound"));
   REQUIRE(shop.is_fed());
 }

@@ -4,6 +4,7 @@ orchestrator_add_test(e2e_fencing_test LABELS e2e SOURCES attempts_test.cpp cert
 orchestrator_add_test(e2e_full_master_test LABELS e2e SOURCES full_master_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_doubtful_data_test LABELS e2e SOURCES doubtful_data_test.cpp DEPENDS failover_harness
   TIMEOUT 400)
+orchestrator_add_test(e2e_omissions_test LABELS e2e SOURCES omissions_test.cpp DEPENDS failover_harness TIMEOUT 400)
 orchestrator_add_test(e2e_holds_test LABELS e2e SOURCES holds_test.cpp DEPENDS failover_harness TIMEOUT 300)
 orchestrator_add_test(e2e_protection_test LABELS e2e SOURCES protection_test.cpp replica_sessions_test.cpp
   DEPENDS failover_harness TIMEOUT 300)

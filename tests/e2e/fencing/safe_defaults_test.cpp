@@ -45,6 +45,44 @@ TEST_CASE("A failover waits rather than discard commits that the node has seen")
   CHECK(becomes_writable(shop.servers[1]));
 }
 
+TEST_CASE("A silent master that may still commit is replaced only by an operator") {
+  WatchedCluster shop({.servers = 2});
+  shop.start({{"PreferConsistencyClusterFilters", "null"}});
+  CHECK(shop.logs("a master whose host is lost is not replaced automatically"));
+  REQUIRE(shop.shows({"status"}, 1, "no (lost host)"));
+  SECTION("it is frozen") {
+    shop.servers[0].freeze();
+    REQUIRE(shop.logs("it is silent but may still accept writes"));
+    CHECK(shop.shows({"status"}, 2, "force-master-failover shop"));
+    CHECK(has_read_only(shop.servers[1], "1"));
+    shop.servers[0].kill();
+    CHECK(becomes_writable(shop.servers[1]));
+  }
+  SECTION("protect chooses wait") {
+    REQUIRE(shop.node.client({"protect", "shop"}).exit_status == 0);
+    CHECK(shop.shows({"status"}, 0, "semi-sync  yes"));
+  }
+}
+
+TEST_CASE("An old master without GTIDs or markers rejoins if its successor had applied all of its log") {
+  e2e::Newcomer user(sandbox::Flavour::mysql);
+  auto& shop = user.cluster;
+  shop.servers[2].kill();
+  shop.servers[1].execute("SET GLOBAL read_only = ON");
+  shop.node.configure(WatchedCluster::with_recovery({}));
+  shop.node.start();
+  REQUIRE(shop.node.discover(shop.servers[0], 2));
+  REQUIRE(shop.shows({"failover-readiness"}, 0, ""));
+  const auto failover = shop.node.client({"force-master-failover", shop.servers[0].endpoint()});
+  INFO(failover.errors);
+  REQUIRE(failover.exit_status == 0);
+  shop.servers[1].execute("INSERT INTO app.written VALUES (1)");
+  const auto rejoin = shop.node.client({"rejoin", shop.servers[0].endpoint()});
+  INFO(rejoin.errors);
+  REQUIRE(rejoin.exit_status == 0);
+  CHECK(support::wait_until([&] { return !shop.servers[0].query("SELECT 1 FROM app.written").empty(); }, deadline));
+}
+
 TEST_CASE("A replica takes writes only with --allow second-writer") {
   WatchedCluster shop({.servers = 2});
   auto& replica = shop.servers[1];

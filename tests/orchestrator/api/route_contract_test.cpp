@@ -141,6 +141,7 @@ constexpr Promised promised[] = {
     {"/api/ack-recovery/1", Access::authorized, Effect::writes},
     {"/api/ack-recovery/uid/1", Access::authorized, Effect::writes},
     {"/api/ack-lost-protection/shop", Access::authorized, Effect::writes},
+    {"/api/accept-data/db1/3306", Access::authorized, Effect::writes},
     {"/api/ack-errant-transactions/db1/3306", Access::authorized, Effect::writes},
     {"/api/drain", Access::authorized, Effect::writes},
     {"/api/retire", Access::authorized, Effect::writes},

@@ -30,7 +30,7 @@ void for_each_type(Visit visit) {
   visit(orchestrator::ReadinessSummary(), "Readiness", 0);
   visit(orchestrator::ReadinessSummary::Point(), "ReadinessPoint", 0);
   visit(orchestrator::ReplicaPlan(), "ReplicaPlan", 0);
-  visit(ClusterHealth(), "HealthVerdict", 3);  // cluster, master, successor
+  visit(ClusterHealth(), "HealthVerdict", 4);  // cluster, master, successor, survives_crash
   visit(ClusterHealth::Hold(), "Hold", 0);
   visit(ClusterHealth::Problem(), "HealthProblem", 0);
   visit(ClusterHealth::Work(), "Work", 0);

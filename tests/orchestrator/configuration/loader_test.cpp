@@ -223,7 +223,10 @@ TEST_CASE("check-config warns of settings that prevent failovers or leave the se
            {R"("ListenAddress": ":3000")", "other hosts and proxies get only health checks"}}) {
     CHECK_THAT(report(keys), Catch::Matchers::Contains(warning));
   }
-  CHECK(report(R"("ListenAddress": "[::1]:3000", "RecoverMasterClusterFilters": ["*", "alias=a(", "alias~=^a"])") ==
+  CHECK(
+      report(R"("RecoverMasterClusterFilters": ["*"])").contains(R"(accept a second writer with "PreferConsistency)"));
+  CHECK(report(R"("ListenAddress": "[::1]:3000", "PreferConsistencyClusterFilters": [],
+                  "RecoverMasterClusterFilters": ["*", "alias=a(", "alias~=^a"])") ==
         "the configuration can be used\n");
 }
 

@@ -166,7 +166,8 @@ TEST_CASE("A Consul agent is named by its address or by a URL") {
 
 TEST_CASE("The keys of recovery and hooks are honoured without a remark") {
   CHECK(apply(R"({"RecoverMasterClusterFilters": ["*"], "PreFailoverProcesses": ["true"],
-                  "ProcessesShellCommand": "/bin/sh", "RecoverNonWriteableMaster": true})")
+                  "PreferConsistencyClusterFilters": [], "ProcessesShellCommand": "/bin/sh",
+                  "RecoverNonWriteableMaster": true})")
             .lines.empty());
 }
 

@@ -109,7 +109,7 @@ TEST_CASE("the public key is asked for only where neither TLS nor a key file is 
   CHECK(change_text(mysql_9_7, change_to("db2"), &channel).find("PUBLIC_KEY") == std::string::npos);
 }
 
-TEST_CASE("TLS options are repeated, and those left from a time without TLS are removed") {
+TEST_CASE("TLS options are repeated, and those that the channel has kept from before are removed") {
   auto channel = channel_using("");
   channel.tls.crl_file = "/gone/crl.pem";
   auto change = change_to("db2");
@@ -118,7 +118,10 @@ TEST_CASE("TLS options are repeated, and those left from a time without TLS are 
   CHECK_THAT(change_text(mysql_9_7, change, &channel),
              Catch::Contains("SOURCE_SSL = 1, SOURCE_SSL_CRL = ''") && Catch::Contains("GET_SOURCE_PUBLIC_KEY = 0"));
   channel.tls.allowed = true;
-  CHECK_THAT(change_text(mysql_9_7, change, &channel), !Catch::Contains("SSL_CRL"));
+  CHECK_THAT(change_text(mysql_9_7, change, &channel),
+             Catch::Contains("SOURCE_SSL_CRL = ''") && !Catch::Contains("CIPHERSUITES"));
+  change.positioning = topology::mysql::Positioning::former_primary;
+  CHECK_THAT(change_text(mysql_9_7, change, &channel), Catch::Contains("SOURCE_TLS_CIPHERSUITES = NULL"));
 }
 
 TEST_CASE("a former primary follows from what it wrote") {

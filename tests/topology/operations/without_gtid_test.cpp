@@ -42,8 +42,8 @@ TEST_CASE("Pseudo-GTID does not match below a replica that may commit out of ord
   CHECK(cluster.shape() == "-01");
 }
 
-TEST_CASE("In a failover without GTIDs a replica that is behind follows only by Pseudo-GTID") {
-  const bool has_markers = GENERATE(true, false);
+TEST_CASE("In a failover without GTIDs a replica that is behind follows or catches up only by Pseudo-GTID") {
+  const auto [has_markers, successor] = GENERATE(table<bool, std::size_t>({{true, 1}, {false, 1}, {true, 3}}));
   auto& cluster = without_gtids("-000");
   const auto insert = [&](std::size_t server, int id) {
     cluster[server].execute("INSERT INTO app.t VALUES (" + std::to_string(-id) + ")");
@@ -67,7 +67,7 @@ TEST_CASE("In a failover without GTIDs a replica that is behind follows only by 
   failure.uid = "test";
   failure.lost.key = cluster.key(0);
   failure.lost.instance = cluster.probe(0);
-  failure.policy.requested = cluster.key(1);
+  failure.policy.requested = cluster.key(successor);
   for (const std::size_t at : {1U, 2U, 3U}) {
     failure.replicas.emplace_back().instance = cluster.probe(at);
   }
@@ -78,11 +78,12 @@ TEST_CASE("In a failover without GTIDs a replica that is behind follows only by 
   if (has_markers) {
     options.pseudo_gtid.is_marker = topology::recovery::is_own_marker;
   }
-  options.on_promoted = [&](const RecoveryReport&) { insert(1, 3); };
+  options.on_promoted = [&](const RecoveryReport&) { insert(successor, 3); };
   const auto report = recovery.loop.run(topology::recovery::recover_master(
       std::move(failure), options, {recovery.journal, recovery.publication, recovery.hooks, recovery.witness}));
   INFO(timeline(report));
-  REQUIRE(report.successor == cluster.key(1));
+  REQUIRE(report.successor == cluster.key(successor));
+  await_rows(1, "1,2,3");
   CHECK(report.lost == (has_markers ? std::vector<topology::InstanceKey>() : std::vector{cluster.key(3)}));
   await_rows(2, "1,2,3");
   await_rows(3, has_markers ? "1,2,3" : "1");

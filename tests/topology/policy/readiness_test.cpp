@@ -151,8 +151,10 @@ TEST_CASE("A cluster without a durability is told the cost and the command") {
   world.configuration.recovery.clusters.clear();
   world.configuration.file = "/etc/my site.json";
   const auto readiness = world.readiness();
-  REQUIRE(summary(readiness) == "ready db2; weakens undeclared db1");
-  CHECK(readiness.points[0].remedy == "orchestrator setup db1:3306 --config '/etc/my site.json' --apply");
+  REQUIRE(summary(readiness) == "ready db2; weakens lost-host db1; weakens undeclared db1");
+  CHECK(readiness.points[1].remedy == "orchestrator setup db1:3306 --config '/etc/my site.json' --apply");
+  CHECK(readiness.points[0].remedy.ends_with(readiness.points[1].remedy));
+  world.configuration.recovery.is_prefer_consistency_given = true;
   world.said_by("db1").read_only_after_restart.reset();
   CHECK(summary(world.readiness()) == "ready db2; weakens undeclared db1; unknown read-only db1");
 }
@@ -583,7 +585,7 @@ TEST_CASE("A safety setting without its input is reported") {
        "ready db2; weakens unstable-filter"},
       {"a filter misses one candidate",
        [](World& world) { world.configuration.recovery.prefer_consistency_cluster_filters = {"db[12]"}; },
-       "ready db2; weakens unstable-filter"},
+       "ready db2; weakens lost-host db1; weakens unstable-filter"},
       {"a filter names all", [](World& world) { world.configuration.recovery.master_cluster_filters = {"^db"}; },
        "ready db2"},
   });

@@ -153,7 +153,7 @@ constexpr std::array rows{
   Row{{'\0', "expected-master", "HOST[:PORT]", "", "Refuse unless this server is the master"}, checked<keep_expected_master>},
   Row{{'\0', "name", "NAME", "", "A token's name, or a cluster's new alias"}, as_name<&Options::name>},
   Row{{'\0', "role", "ROLE", "", "viewer, operator or admin", "viewer operator admin"}, as_name<&Options::role>},
-  Row{{'\0', "durability", "CHOICE", "", "wait or lose", "wait lose"}, as_name<&Options::durability>},
+  Row{{'\0', "durability", "CHOICE", "", "wait (the default), lose or none", "wait lose none"}, as_name<&Options::durability>},
   Row{{'\0', "rebuild", "CHOICE", "", "auto, rewind (automatic, but never a copy) or manual", "auto rewind manual"}, as_name<&Options::rebuild>},
   Row{{'\0', "method", "METHOD", "", "rewind or copy; default: rewind if possible", "rewind copy"}, as_name<&Options::method>},
   Row{{'\0', "source", "SERVER", "", "The server outside the cluster from which its master replicates"}, as_name<&Options::source>},

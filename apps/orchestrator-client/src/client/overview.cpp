@@ -47,7 +47,8 @@ StatusRow row_of(const ClusterHealth& health) {
           std::to_string(health.cluster.count_instances),
           shown_lag(health.max_lag),
           escaped(health.durability),
-          std::string(name_of(health.can_fail_over)),
+          std::string(name_of(health.can_fail_over)) +
+              (health.survives_crash && health.can_fail_over == ClusterHealth::Answer::no ? " (lost host)" : ""),
           shown_key(health.successor, "none")};
 }
 

@@ -30,9 +30,11 @@ std::string protect_cluster(const Invocation& in) {
                                                              : undeclared,
                         .owner = in.options.owner};
   wanted.rewinds_only = rebuild == "rewind";
+  wanted.leaves_semi_sync = durability == "none";
   if (rebuild == "auto" || rebuild == "manual" || wanted.rewinds_only) wanted.auto_rebuild = rebuild != "manual";
-  if ((!durability.empty() && wanted.durability == undeclared) || (!rebuild.empty() && !wanted.auto_rebuild)) {
-    throw Stop{Failure{"durability is wait or lose, and rebuild is auto, rewind or manual; nothing was done"}};
+  if ((!durability.empty() && wanted.durability == undeclared && !wanted.leaves_semi_sync) ||
+      (!rebuild.empty() && !wanted.auto_rebuild)) {
+    throw Stop{Failure{"durability is wait, lose or none, and rebuild is auto, rewind or manual; nothing was done"}};
   }
   if (const auto& text = in.options.write_alone_after; !text.empty()) {
     wanted.write_alone_after = std::chrono::seconds(parse_number<std::int64_t>(text).value_or(-1));
@@ -85,10 +87,15 @@ struct TypedRow {
 
 using In = const Invocation&;
 
+std::string accept_data(In in) {
+  return in.api.message_of(in.api->accept_data(in.server(in.options.instance), in.options.reason));
+}
+
 // clang-format off
 constexpr auto typed_rows = std::to_array<TypedRow>({
   {"abort-operation", abort_operation},
-  {"ack-errant-transactions", [](In in) { return in.api.message_of(in.api->acknowledge_errant(in.server(in.options.instance), in.options.reason)); }},
+  {"accept-data", accept_data},
+  {"ack-errant-transactions", accept_data},
   {"ack-lost-protection", [](In in) { return in.api.message_of(in.api->acknowledge_lost_protection(in.cluster(), in.options.reason)); }},
   {"api-tokens", [](In in) { return token_lines(in.api.wait(in.api->tokens())); }},
   {"attach-replica", run_operation},

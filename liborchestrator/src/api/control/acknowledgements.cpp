@@ -160,7 +160,7 @@ asio::awaitable<Reply> ack_lost_protection(const ApiServices& services, RequestC
       json_text(cluster.alias));
 }
 
-asio::awaitable<Reply> ack_errant_transactions(const ApiServices& services, RequestContext context) {
+asio::awaitable<Reply> accept_data(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
   const auto key = known_instance(call, context, "host", "port");
   const std::string comment(without_blanks_around(query_value(context, "comment")));
@@ -170,11 +170,13 @@ asio::awaitable<Reply> ack_errant_transactions(const ApiServices& services, Requ
   }
   const auto errant = co_await services.operations.acknowledge_errant(*key);
   if (!errant) {
-    co_return Reply::unconfirmed(errant.error());
+    co_return errant.error().code == topology::Errc::unsafe
+        ? Reply::failure(ControlErrc::refused, errant.error().context)
+        : Reply::unconfirmed(errant.error());
   }
   const auto message =
       errant->empty() ? "Nothing to acknowledge" : "Acknowledged " + *errant + " on " + key->to_string();
-  auto line = audit_line(call, "ack-errant-transactions", *key, message + ": " + comment);
+  auto line = audit_line(call, "accept-data", *key, message + ": " + comment);
   co_await record_audit(services, std::move(line));
   co_return Reply::done(message, json_text(*errant));
 }

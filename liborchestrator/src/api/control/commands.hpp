@@ -35,7 +35,7 @@ AsyncCommand unprotect_cluster;
 AsyncCommand pause_cluster;
 AsyncCommand resume_cluster;
 AsyncCommand reload_nodes;
-AsyncCommand ack_errant_transactions;
+AsyncCommand accept_data;
 
 // recoveries.cpp
 [[nodiscard]] Command recovery(RecoveryCommand command);

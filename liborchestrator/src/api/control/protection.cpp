@@ -35,17 +35,23 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
   using enum topology::Durability;
   state::Annotations stored;
   if (!row.value.empty()) state::add_cluster_command(stored, row);
+  const bool is_protected = stored.protections.contains(cluster.id);
   auto protection = stored.protections[cluster.id];
-  const auto& durability = query_value(context, "durability");
+  auto durability = query_value(context, "durability");
+  // A pair would otherwise take no writes while its replica is down.
+  if (durability.empty() && !is_protected && !call.settings->has_durability(cluster)) {
+    durability = "wait";
+    protection.write_alone_after = cluster.members.size() <= 2 ? std::optional(std::chrono::seconds(10)) : std::nullopt;
+  }
   const auto& rebuild = query_value(context, "rebuild");
-  if ((!durability.empty() && durability != "wait" && durability != "lose") ||
+  if ((!durability.empty() && durability != "wait" && durability != "lose" && durability != "none") ||
       (!rebuild.empty() && rebuild != "auto" && rebuild != "rewind" && rebuild != "manual")) {
-    return Reply::invalid("durability is wait or lose, and rebuild is auto, rewind or manual; nothing was done");
+    return Reply::invalid("durability is wait, lose or none, and rebuild is auto, rewind or manual; nothing was done");
   }
   if (const auto& text = query_value(context, "writeAloneAfter"); !text.empty()) {
     const auto delay = std::chrono::seconds(parse_number<std::int64_t>(text).value_or(-1));
     if (!topology::is_write_alone_delay(delay) ||
-        (delay.count() > 0 && durability != "wait" && (durability == "lose" || protection.durability != wait))) {
+        (delay.count() > 0 && durability != "wait" && (!durability.empty() || protection.durability != wait))) {
       return Reply::invalid(
           "write-alone-after takes 0 (never) to 86400 seconds, and needs durability wait; nothing was done");
     }
@@ -58,7 +64,10 @@ PlannedChange plan_protect(const Call& call, const RequestContext& context, cons
     return Reply::failure(ControlErrc::refused,
                           cluster.name + " has been replaced; protect the cluster of " + successor->to_string());
   }
-  protection.durability = durability.empty() ? protection.durability : durability == "wait" ? wait : lose;
+  protection.durability = durability.empty()     ? protection.durability
+                          : durability == "wait" ? wait
+                          : durability == "lose" ? lose
+                                                 : undeclared;
   if (!rebuild.empty()) {
     protection.auto_rebuild = rebuild == "auto";
     protection.manual_rebuild = !protection.auto_rebuild;

@@ -93,7 +93,7 @@ inline constexpr auto route_descriptions = [] {
       {protection, "disable-global-recoveries enable-global-recoveries", "Sets the global switch."},
       {protection, "check-global-recoveries", "`disabled` or `enabled`"},
       {protection, "automated-recovery-filters", "The configured recovery filters"},
-      {protection, "ack-lost-protection ack-errant-transactions",
+      {protection, "ack-lost-protection accept-data ack-errant-transactions",
        "Accepts [lost protection](health.md#lost-protection) or [data in doubt](data-in-doubt.md), with "
        "`?comment=`."},
       {protection, "drain undrain retire",

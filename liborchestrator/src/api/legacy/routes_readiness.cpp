@@ -14,7 +14,8 @@ void add_readiness_routes(RouteTable& routes) {
   routes.alter("pause/:clusterHint", control::pause_cluster);
   routes.alter("resume/:clusterHint", control::resume_cluster);
   routes.alter("reload-nodes", control::reload_nodes);
-  routes.alter("ack-errant-transactions/:host/:port", control::ack_errant_transactions);
+  routes.alter("accept-data/:host/:port", control::accept_data);
+  routes.alter("ack-errant-transactions/:host/:port", control::accept_data);
   routes.query("what-if", control::what_if);
 }
 

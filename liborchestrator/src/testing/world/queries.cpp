@@ -1,4 +1,6 @@
 // The statements that only read a simulated server.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "world/statements.hpp"
@@ -80,6 +82,7 @@ Reply channel_status(const Call& call) {
       {word("Exec_Source_Log_Pos", "Exec_Master_Log_Pos"), to_string(channel.applied.offset)},
       {"Relay_Log_File", file_name(channel.relay_file)},
       {"Relay_Log_Pos", to_string(channel.applied.offset)},
+      {"Replicate_Ignore_Table", call.server.filter == Server::Filter::none ? "" : "shop.orders"},
       {"Last_IO_Errno", to_string(channel.receiver_error)},
       {"Last_IO_Error", channel.receiver_error_text},
       {"Last_SQL_Errno", to_string(channel.applier_error)},
@@ -152,6 +155,40 @@ Reply last_log_event(const Call& call) {
   if (is_stopped != (length == stop_event_bytes) || (!is_stopped && transactions_in(call.server, file) == 0))
     return {.error = 1220};
   return one_row({{"Event_type", is_stopped ? "Stop" : "Xid"}, {"End_log_pos", to_string(size)}});
+}
+
+Reply log_listing(const Call& call) {
+  const auto limit = static_cast<std::size_t>(leading_number(after(call.text, " LIMIT ")));
+  if (limit == 1) return last_log_event(call);
+  const auto file = named_file(call);
+  if (file > call.server.file_starts.size()) return {.error = 1220};
+  const auto from = static_cast<std::size_t>(leading_number(after(call.text, " FROM ")));
+  const bool is_mariadb = call.world.is_mariadb();
+  Table table{{"Pos", "Event_type", "Server_id", "End_log_pos", "Info"}};
+  const auto add = [&](std::size_t begin, std::size_t end, const char* type, Host logger, const std::string& info) {
+    if (begin >= from && table.rows.size() < limit)
+      table.rows.push_back({to_string(begin), type, to_string(logger + 1), to_string(end), info});
+  };
+  const auto first = call.server.file_starts.at(file - 1);
+  auto before = call.server.purged;
+  for (const auto& each : std::span(call.server.log).first(first)) before[each.origin] = each.sequence;
+  add(4, offset_after(0), is_mariadb ? "Gtid_list" : "Previous_gtids", call.host,
+      is_mariadb ? "[" + mariadb_gtids(before) + "]" : mysql_gtids(before));
+  for (std::size_t at = 0; at < transactions_in(call.server, file) && table.rows.size() < limit; ++at) {
+    using enum Transaction::Kind;
+    const auto& each = call.server.log[first + at];
+    const auto logger = each.kind == injected ? call.host : each.origin;
+    const auto begin = offset_after(at);
+    if (begin < from && offset_after(at + 1) <= from) continue;
+    add(begin, begin + 40, "Gtid", logger,
+        is_mariadb ? "BEGIN GTID " + mariadb_gtid(each)
+                   : fmt::format("SET @@SESSION.GTID_NEXT= '{}:{}'", uuid_of(each.origin), each.sequence));
+    add(begin + 40, offset_after(at + 1), each.kind == rows ? "Table_map" : "Query", logger,
+        each.kind == rows                 ? "table_id: 1 (shop.orders)"
+        : each.kind == harmless_statement ? "CREATE USER IF NOT EXISTS exporter"
+                                          : "COMMIT");
+  }
+  return {std::move(table)};
 }
 
 // From the applier's position. Each transaction is whole, and only its first and last events are shown.
@@ -267,8 +304,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SHOW GLOBAL STATUS", "Binlog_snapshot_", commit_position},
     {"SHOW BINARY LOGS", "", binary_logs},
     {"SHOW BINLOG EVENTS", "' LIMIT 1, 1", logged_before},
-    {"SHOW BINLOG EVENTS", " FROM 4 ", no_rows},
-    {"SHOW BINLOG EVENTS", "", last_log_event},
+    {"SHOW BINLOG EVENTS", "", log_listing},
     {"SHOW RELAYLOG EVENTS", "", relay_log_events},
     {"SELECT BINLOG_GTID_POS", "", logged_before},
     {"SELECT ", "help_category", file_times},
@@ -292,8 +328,11 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT * FROM performance_schema.replication_", "_configuration", no_rows},  // no channel has options
     {"SELECT ", "FROM performance_schema.replication_", table_denied},
     {"SELECT ", "FROM performance_schema.metadata_locks", table_denied},
-    // There are no events, row locks, long reads, XA transactions, full disks, connection limits or TLS.
+    // There are no events, row locks, long reads, XA transactions, full disks, connection limits, plugins or TLS.
     {"SELECT ", "information_schema.EVENTS", no_rows},
+    {"SELECT ", "information_schema.PLUGINS", no_rows},
+    {"SELECT 1 ", "_COUNTER", no_rows},
+    {"SELECT 1 ", "_skip_counter", no_rows},
     {"SELECT ID ", "USER = 'event_scheduler'", no_rows},
     {"SELECT ID", "LOCK WAIT", no_rows},
     {"SELECT ID", "'Waiting for commit lock'", no_rows},

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "world/text.hpp"
 #include "world/world.hpp"
@@ -36,8 +37,8 @@ std::optional<std::size_t> start_of_dump(const World& world, const Server& repli
   const auto later = std::ranges::find_if(source.log, [&](const Transaction& each) {
     return each.origin == position.origin && each.sequence > position.sequence;
   });
-  const bool is_gap =
-      source.reset_entries > 0 && position.sequence > source.purged[position.origin] && later != source.log.end();
+  const bool is_gap = (source.reset_entries > 0 || source.log_gap > 0) &&
+                      position.sequence > source.purged[position.origin] && later != source.log.end();
   return is_gap ? std::optional(static_cast<std::size_t>(later - source.log.begin())) : std::nullopt;
 }
 
@@ -134,14 +135,27 @@ void World::apply(Host replica) {
         std::ranges::any_of(server.process->sessions, is_locking)) {
       return;
     }
+    const bool is_skipped = std::exchange(server.process->settings.skip_counter, 0) > 0;
     if (transaction.origin == replica) {
       server.slave_position = transaction;
-    } else if (server.rows.test(transaction.row)) {
-      channel.applier_error = 1062;
+    } else if (!is_mariadb() && transaction.sequence <= server.logged[transaction.origin]) {
+      server.fails_to_apply = false;  // an empty transaction has taken its place
+    } else if (is_skipped || server.filter == Server::Filter::drops_rows) {
+      server.may_lack_rows = true;
+      server.fails_to_apply = false;
+      server.slave_position = transaction;
+      auto empty = transaction;
+      empty.kind = Transaction::Kind::empty;
+      if (!is_mariadb()) commit(replica, empty, WaitingCommit::Owner::server);
+    } else if (server.fails_to_apply ||
+               (transaction.kind == Transaction::Kind::rows && server.rows.test(transaction.row))) {
+      channel.applier_error = server.fails_to_apply ? 1032 : 1062;
       channel.is_applying = false;
       return;
     } else {
-      commit(replica, transaction, WaitingCommit::Owner::server);
+      auto own = transaction;
+      own.kind = own.kind == Transaction::Kind::injected ? Transaction::Kind::empty : own.kind;
+      commit(replica, own, WaitingCommit::Owner::server);
     }
     channel.applied = end;
   }

@@ -113,6 +113,7 @@ Reply replay(const Call& call) {
 }
 
 Reply commit_replay(const Call& call) {
+  if (std::exchange(call.session.has_gtid_next, false)) return {};
   if (call.process.settings.super_read_only != 0) return {.error = 1290};
   const auto transaction = call.world.next_transaction(call.host);
   for (const auto& change : call.session.replayed) call.world.undone.set(change.row);
@@ -123,15 +124,8 @@ Reply commit_replay(const Call& call) {
 
 // MariaDB refuses while a log is being sent.
 Reply reset_logs(const Call& call) {
-  auto& server = call.server;
   if (call.world.is_mariadb() && !call.process.dumps.empty()) return {.error = 4185, .is_change = true};
-  server.reset_entries += server.log.size();
-  server.log.clear();
-  server.file_starts = {0};
-  server.stopped_files.clear();
-  server.flushed = 0;
-  server.logged = server.purged = call.process.executed = {};
-  call.process.dumps.clear();
+  call.world.reset_logs(call.host);
   return {.is_change = true};
 }
 

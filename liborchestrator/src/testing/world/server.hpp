@@ -33,9 +33,12 @@ inline constexpr Host host_count = first_node + 3;
 using Rows = std::bitset<16'384>;
 
 struct Transaction {
+  enum class Kind { rows, harmless_statement, empty, injected };  // the last has the server_id of its logger
+
   Host origin = 0;
   std::int64_t sequence = 0;  // MySQL counts for each origin, and MariaDB for the domain; 0 is no transaction
   std::size_t row = 0;
+  Kind kind = Kind::rows;
 };
 
 // The last sequence number of each origin: gtid_executed without gaps, or gtid_binlog_state.
@@ -58,6 +61,8 @@ struct Settings {
   std::int64_t net_timeout = 60;
   std::int64_t kill_conn_timeout = 5;
   std::int64_t flush_log_at_commit = 1;
+  std::int64_t sync_binlog = 1;
+  std::int64_t skip_counter = 0;
 };
 
 struct Table {
@@ -89,6 +94,7 @@ struct Session {
   bool awaits_global_lock = false;
   bool holds_global_lock = false;
   std::vector<RowChange> replayed{};  // by BINLOG statements, and not committed yet
+  bool has_gtid_next = false;
 };
 
 struct WaitingCommit {
@@ -180,6 +186,11 @@ struct Server {
   std::size_t flushed = 0;
   Transaction flushed_slave_position{};
   bool has_crashed_unflushed = false;
+  std::size_t synced = 0;       // how much of the log would survive a power failure
+  std::int64_t log_gap = 0;     // MariaDB: since a crash, the log may be incomplete up to this sequence number
+  bool fails_to_apply = false;  // its next transaction, until that is skipped
+  enum class Filter { none, unused, drops_rows } filter = Filter::none;
+  bool may_lack_rows = false;  // it was exposed to a skip, a filter or reused GTIDs
   std::optional<Channel> channel{};
   std::optional<Process> process{};
   Time applier_lag{};

@@ -206,7 +206,17 @@ Reply log_empty_transaction(const Call& call) {
   return changed();
 }
 
+// It commits the empty transaction at once.
+Reply set_gtid_next(const Call& call) {
+  auto transaction = parse_gtids(Vendor::mysql, literals(call.text).front()).front();
+  transaction.kind = Transaction::Kind::injected;
+  call.session.has_gtid_next = call.server.may_lack_rows = true;
+  call.world.commit(call.host, transaction, WaitingCommit::Owner::server);
+  return changed();
+}
+
 constexpr auto changes = std::to_array<Rule>({
+    {"SET SESSION gtid_next = '", ":", set_gtid_next},
     {"SET SESSION ", "", set_session},
     {"SET NAMES ", "", set_session},
     {"SET ", "read_only = 1", set_read_only},

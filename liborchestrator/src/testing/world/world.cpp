@@ -50,8 +50,30 @@ void World::set_state(Host host, HostState state) {
   states_.at(host) = state;
   const bool has_process = state == HostState::running || state == HostState::frozen;
   if (host < first_node && has_process != servers.at(host).process.has_value()) {
+    if (state == HostState::without_power) cut_log(host);
     has_process ? boot(host) : crash(host);
   }
+}
+
+// MySQL keeps the GTIDs of a lost tail in gtid_purged, which Gtids cannot express.
+void World::cut_log(Host host) {
+  auto& server = servers[host];
+  if (server.process->settings.sync_binlog == 1 || !is_mariadb() || !server.channel) return;
+  server.log.resize(std::clamp(server.synced, server.file_starts.back(), server.log.size()));
+  server.flushed = std::min(server.flushed, server.log.size());
+  server.logged = server.purged;
+  for (const auto& each : server.log) server.logged[each.origin] = each.sequence;
+}
+
+void World::reset_logs(Host server) {
+  auto& own = servers[server];
+  own.reset_entries += own.log.size();
+  own.log.clear();
+  own.file_starts = {0};
+  own.stopped_files.clear();
+  own.flushed = own.synced = 0;
+  own.logged = own.purged = own.process->executed = {};
+  own.process->dumps.clear();
 }
 
 void World::crash(Host host) {
@@ -63,8 +85,15 @@ void World::crash(Host host) {
   }
   // The leader needs up to two seconds to detect that flushing is enabled again.
   const auto& unflushed = server.process->last_unflushed;
-  server.has_crashed_unflushed |=
-      server.process->settings.flush_log_at_commit != 1 || (unflushed && now - *unflushed < 2s);
+  const auto& settings = server.process->settings;
+  if (settings.flush_log_at_commit != 1 || settings.sync_binlog != 1 || (unflushed && now - *unflushed < 2s)) {
+    // A MariaDB replica stores its position with its rows.
+    const bool keeps_rows = is_mariadb() && server.channel && !server.channel->is_by_position && !server.is_writable();
+    server.has_crashed_unflushed |= !keeps_rows;
+    const auto logged = server.log.empty() ? server.last_purged().sequence : server.log.back().sequence;
+    if (keeps_rows && logged != server.slave_position.sequence)
+      server.log_gap = std::max({server.log_gap, logged, server.slave_position.sequence});
+  }
   server.process.reset();
   server.file_starts.push_back(server.log.size());
   if (auto& channel = server.channel) {  // relay_log_recovery
@@ -87,7 +116,7 @@ void World::shut_down(Host server) {
 void World::finish_shutdown(Host host) {
   auto& server = servers[host];
   if (!is_mariadb()) release_commits(host);
-  server.process->settings.flush_log_at_commit = 1;
+  server.process->settings.flush_log_at_commit = server.process->settings.sync_binlog = 1;
   server.process->last_unflushed.reset();
   server.stopped_files.insert(server.file_starts.size());
   set_state(host, HostState::down);
@@ -118,7 +147,12 @@ void World::advance() {
       server.flushed = server.log.size();
       server.flushed_slave_position = server.slave_position;
     }
-    if (server.process->settings.flush_log_at_commit != 1) server.process->last_unflushed = now;
+    const auto& settings = server.process->settings;
+    if (settings.sync_binlog == 1 || now % 30s == 0s) server.synced = server.log.size();
+    if (settings.flush_log_at_commit != 1 || settings.sync_binlog != 1) server.process->last_unflushed = now;
+    if (const auto* const source = server.channel ? &servers[server.channel->source] : nullptr;
+        source && source->channel)
+      server.may_lack_rows |= source->may_lack_rows || source->log_gap > 0;
     serve_all(host);
     if (server.process && server.process->ends_at && now >= *server.process->ends_at) finish_shutdown(host);
   }
@@ -145,6 +179,7 @@ void World::write(Host server) {
 }
 
 std::vector<RowChange> World::changes_of(const Transaction& transaction) const {
+  if (transaction.kind != Transaction::Kind::rows) return {};
   const auto undo = undos.find(transaction.row);
   return undo == undos.end() ? std::vector{RowChange{transaction.row}} : undo->second;
 }

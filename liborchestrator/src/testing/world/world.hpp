@@ -30,6 +30,7 @@ struct WorldOptions {
   bool has_reader = false;               // of the stream replica's binary log
   bool is_standby = false;               // of the last server, which is no member
   bool has_two_sites = false;            // the last two servers are a standby of the others
+  bool waits_for_silent_master = false;  // the configuration lacks PreferConsistencyClusterFilters
   bool rejects_unknown = false;          // a statement that is not simulated gets error 1235, and does not throw
   std::chrono::sys_seconds start = start_of_run;
 };
@@ -83,6 +84,8 @@ class World {
   void release_commits(Host server);
   void start_receiver(Host replica);
   void delete_relay_log(Host replica);
+  // Ends the sessions of its replicas too.
+  void reset_logs(Host server);
   [[nodiscard]] bool is_mariadb() const { return options.vendor == Vendor::mariadb; }
   [[nodiscard]] bool is_source(Host host) const { return options.is_standby && host + 1 == servers.size(); }
 
@@ -98,6 +101,7 @@ class World {
 
  private:
   void crash(Host host);
+  void cut_log(Host host);
   void finish_shutdown(Host host);
   void boot(Host host);
   void serve_all(Host server);

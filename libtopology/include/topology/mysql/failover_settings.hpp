@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,27 @@ struct Expiries {
   friend bool operator==(const Expiries&, const Expiries&) = default;
 };
 
+// What decides whether a client can log in to a server.
+struct LoginRules {
+  struct Account {
+    std::string user{};
+    std::string host{};
+    std::string plugin{};
+    std::string tls{};  // ssl_type
+    bool is_locked = false;
+    std::optional<std::uint32_t> password{};  // a checksum, if the hash is unsalted and may be read
+
+    friend bool operator==(const Account&, const Account&) = default;
+  };
+  std::map<std::string, std::string> variables{};
+  std::set<std::string> plugins{};   // the active ones for authentication
+  std::vector<Account> accounts{};   // those of other hosts, by user and host; empty if mysql.user may not be read
+  std::set<std::string> clients{};   // the users that have been seen with a session from another host
+  std::set<std::string> services{};  // those of replicas and of this program, which are no clients
+
+  friend bool operator==(const LoginRules&, const LoginRules&) = default;
+};
+
 // A plain value. Nothing stands for what the server does not tell.
 struct FailoverSettings {
   // "GRANT … TO …" for each privilege that a recovery needs and the account lacks.
@@ -76,8 +98,7 @@ struct FailoverSettings {
   // MySQL 8 and later. Unlike read_only, that also keeps privileged clients from writing.
   bool starts_super_read_only = false;
   bool may_persist_fence = false;  // PersistFence is permitted, and overrides nothing that an operator has persisted
-  // A hash of the login settings of each "user@host"; empty without SELECT on mysql.user.
-  std::map<std::string, std::size_t> accounts{};
+  std::optional<LoginRules> logins{};
 };
 
 }  // namespace topology::mysql

@@ -72,6 +72,8 @@ class ServerControl {
   ~ServerControl();
   ServerControl(const ServerControl&) = delete;
   ServerControl& operator=(const ServerControl&) = delete;
+  // Opens another session with the same options.
+  [[nodiscard]] boost::asio::awaitable<Result<std::unique_ptr<ServerControl>>> connect_again(Deadline deadline) const;
 
   [[nodiscard]] const InstanceKey& key() const noexcept;
   [[nodiscard]] const ServerVersion& version() const noexcept;

@@ -18,6 +18,14 @@
 
 namespace topology::operations {
 
+// One point of the history, in the binary logs of an old master and of its successor.
+struct Handover {
+  BinlogCoordinates old_end{};
+  BinlogCoordinates new_start{};
+
+  friend bool operator==(const Handover&, const Handover&) = default;
+};
+
 struct Request {
   Request() = default;
   Request(std::string_view name, InstanceKey of, std::optional<InstanceKey> to = std::nullopt)
@@ -55,6 +63,7 @@ struct Request {
   std::string id;
   // For orchestrator::Control: Report::topology_version of a dry run. The request is refused if that is outdated.
   std::string expected_topology;
+  std::optional<Handover> handover;  // of a rejoin, like `tls`
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_data_loss, allow}; }
   [[nodiscard]] bool allows(Refusal refusal) const noexcept { return overrides().allows(refusal); }

@@ -44,6 +44,10 @@ struct Options : recovery::RejoinOptions {
   std::function<InstanceKey(const InstanceKey&)> unresolve = std::identity();
   // Fills in what operators have said of a server: promotion rule, veto, second choice.
   std::function<void(recovery::Contender&)> describe = [](recovery::Contender&) {};
+  // LoginRules::clients of a master, from earlier readings.
+  std::function<std::set<std::string>(const InstanceKey&)> known_clients = [](const InstanceKey&) {
+    return std::set<std::string>();
+  };
   // Who has the server in maintenance, and why; "" when it is not.
   std::function<std::string(const InstanceKey&)> maintenance = [](const InstanceKey&) { return std::string(); };
   // The replaced masters that have not rejoined, each with the present master of its cluster.

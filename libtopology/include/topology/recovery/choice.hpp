@@ -96,6 +96,8 @@ struct Contender {
   std::optional<std::chrono::sys_seconds> unflushed_process = {};
   TransactionSet harmless = {};   // errant transactions that change no row, or that an operator has accepted
   bool has_local_tables = false;  // an operator has accepted its own writes, such as a heartbeat
+  // After a crash, its binary log serves only the replicas that have these transactions.
+  TransactionSet log_gap = {};
 
   // By an operator or a hook, after the failure. Any other successor would be a second writer.
   [[nodiscard]] bool is_made_writable() const noexcept { return was_read_only && !state.read_only; }
@@ -127,6 +129,7 @@ struct ChoicePolicy {
   // An operator's explicit override ("force") of vetoes that lose no transaction, a failed fence included.
   bool force = false;
   std::vector<std::string> allow = {};  // the same for single vetoes, by their names in topology/refusal.hpp
+  bool has_markers = false;             // RecoveryOptions::pseudo_gtid is set, so a replica without GTIDs can catch up
 
   [[nodiscard]] Overrides overrides() const noexcept { return {force, accept_any_loss, allow}; }
 };

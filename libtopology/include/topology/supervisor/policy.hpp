@@ -28,8 +28,10 @@ struct SupervisorPolicy {
 
   // Instances that are not promoted (PromotionIgnoreHostnameFilters).
   std::function<bool(const InstanceKey&)> never_promotes = [](const InstanceKey&) { return false; };
-  // See WatchedMaster (PreferConsistencyClusterFilters, MasterFailoverPatienceMilliseconds).
-  std::function<bool(const Cluster&)> prefers_consistency = [](const Cluster&) { return false; };
+  // See WatchedMaster (PreferConsistencyClusterFilters). If it is empty: the clusters that are recovered automatically
+  // and have no durability.
+  std::function<bool(const Cluster&)> prefers_consistency;
+  // MasterFailoverPatienceMilliseconds
   std::function<std::chrono::milliseconds(const Cluster&)> patience = [](const Cluster&) {
     return std::chrono::milliseconds(0);
   };

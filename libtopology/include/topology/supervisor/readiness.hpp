@@ -153,6 +153,7 @@ struct ReadinessPoint {
     other_site,           // a standby or a former primary takes writes, or cannot be read after an outage
     admission,            // the successor would refuse clients that the master admits
     data_in_doubt,        // the rows of the master may differ from those of the other members
+    lost_host,            // a crashed master would be replaced, but not one whose host is lost
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;

@@ -42,6 +42,27 @@ boost::asio::awaitable<void> apply_relay_log(Failover& failover, ReplicaSession&
   }
 }
 
+// The source has applied its relay log. A model has no markers.
+operations::Done catch_up_by_markers(ReplicaSession& successor, ReplicaSession& source) {
+  if (successor.server().connect_options().model) {
+    co_return Result<void>();
+  }
+  const auto end = co_await source.role.log_position();
+  if (end.empty()) {
+    co_return make_error(Errc::query_failed, "cannot read the binary log position of " + source.key().to_string());
+  }
+  if (!successor.names_source(source.key())) {
+    const auto start = co_await successor.role.match(source.key());
+    if (!start || *start == end) {
+      co_return start ? Result<void>() : start.error();
+    }
+    if (const auto moved = co_await successor.role.follow(source.key(), *start); !moved) {
+      co_return moved;
+    }
+  }
+  co_return co_await successor.waits.until_position(end);
+}
+
 // Returns all transactions that the successor has afterwards.
 boost::asio::awaitable<std::optional<TransactionSet>> catch_up(Failover& failover, const ChosenReplica& chosen,
                                                                ReplicaSession& source) {
@@ -60,7 +81,8 @@ boost::asio::awaitable<std::optional<TransactionSet>> catch_up(Failover& failove
   }
   const auto begun = RecoveryContext::Clock::now();
   const auto wanted = chosen.transactions.united(chosen.lacks(applied_by(source, failover.lost), source, failover));
-  const auto done = co_await successor.waits.catch_up(from, wanted);
+  const auto done = co_await (lacks_gtids(successor.candidate()) ? catch_up_by_markers(successor, source)
+                                                                 : successor.waits.catch_up(from, wanted));
   if (!done && !successor.is_stalled()) {
     auto reason = done.error().message();
     context.failed(Step::catch_up, begun, successor.key(), reason);

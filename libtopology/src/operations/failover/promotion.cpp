@@ -175,6 +175,11 @@ asio::awaitable<PromotionResult> promote(Failover& failover, ChosenReplica chose
   auto replicas = failover.replicas.candidates();
   JournalEntry entry{.step = Step::promote, .instance = master.replica->key(), .message = "opening it for writes"};
   entry.facts.emplace_back("received", master.transactions.to_string());
+  if (const auto* const channel = master.replica->channel(); lacks_gtids(master.as_replica) && channel != nullptr) {
+    const bool is_exact =
+        is_from(*channel, failover.lost) && master.as_replica.state.read_only && failover.interrupted.promoted.empty();
+    entry.facts.emplace_back("applied", is_exact ? channel->exec_coordinates.to_string() : "");
+  }
   const bool recorded = co_await failover.context.begin(std::move(entry));
   if (!recorded) {
     co_return PromotionResult();

@@ -73,6 +73,8 @@ class ReplicaWaits {
   // Starts the applier if that is stopped.
   [[nodiscard]] Done apply_received(OnStall on_stall);
   [[nodiscard]] Done until_applied(TransactionSet transactions, OnStall on_stall);
+  // Starts both threads, and waits for that position in the binary log of its present source.
+  [[nodiscard]] Done until_position(BinlogCoordinates position);
   // Replicates from the source until the replica has the transactions.
   [[nodiscard]] Done catch_up(InstanceKey source, TransactionSet transactions);
   // The same from a donor, until the deadline at most. In any case the replica then names the lost master again, with
@@ -97,6 +99,7 @@ class ReplicaWaits {
   ReplicaThreads& threads_;
   operations::Server& server_ = replica_.server();
   std::optional<ApplyLimit> apply_limit_;
+  std::optional<BinlogCoordinates> until_;  // during until_position()
   bool is_canceled_ = false;
 };
 

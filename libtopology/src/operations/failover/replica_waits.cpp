@@ -75,7 +75,7 @@ ReplicaWaits::Done ReplicaWaits::wait(std::optional<TransactionSet> transactions
   auto done = Result<void>();
   for (auto interval = first_interval; done; interval = std::min(2 * interval, longest_interval)) {
     auto target = transactions ? operations::Target(server_.prior.channel, *transactions)
-                               : operations::Target(server_.prior.channel, current().read_coordinates);
+                               : operations::Target(server_.prior.channel, until_.value_or(current().read_coordinates));
     const auto answer_due = steady_clock::now() + interval;
     const auto applied =
         co_await operations::poll_applied(replica_.context().engine, server_, std::move(target), interval);
@@ -85,7 +85,7 @@ ReplicaWaits::Done ReplicaWaits::wait(std::optional<TransactionSet> transactions
       co_await replica_.refresh();
       co_await replica_.find_partial_transaction();
     }
-    if (!done || (transactions ? *applied : has_applied_all(current()))) {
+    if (!done || (transactions || until_ ? *applied : has_applied_all(current()))) {
       break;
     }
     const bool has_progressed = std::exchange(position, current().exec_coordinates) != current().exec_coordinates;
@@ -109,6 +109,19 @@ ReplicaWaits::Done ReplicaWaits::wait(std::optional<TransactionSet> transactions
 ReplicaWaits::Done ReplicaWaits::until_applied(TransactionSet transactions, OnStall on_stall) {
   const auto done = co_await wait(std::move(transactions), on_stall);
   apply_limit_ = done ? std::nullopt : apply_limit_;
+  co_return done;
+}
+
+ReplicaWaits::Done ReplicaWaits::until_position(BinlogCoordinates position) {
+  auto done = co_await threads_.suspend_semi_sync();
+  if (done) {
+    done = co_await replica_.change(mysql::StartThreads{server_.prior.channel});
+  }
+  if (done) {
+    until_ = std::move(position);
+    done = co_await wait(std::nullopt, OnStall::keep_waiting);
+    until_.reset();
+  }
   co_return done;
 }
 

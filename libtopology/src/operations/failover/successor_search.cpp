@@ -69,6 +69,7 @@ boost::asio::awaitable<std::optional<SuccessorSearch::Selection>> SuccessorSearc
       candidate.staleness = failover_.is_master_fenced ? "" : candidate.staleness;
     }
     auto policy = failover_.policy;
+    policy.has_markers = static_cast<bool>(failover_.options.pseudo_gtid.is_marker);
     if (is_rescue_pending()) {
       policy.acceptable_loss = std::numeric_limits<std::uint64_t>::max();
     }

@@ -53,8 +53,8 @@ ExtraTransactions extra_on_mariadb(const ServerState& old_master, const ServerSt
         (is_history(gtid) && (gtid.server_id != old_master.server_id || known == 0))) {
       continue;
     }
-    auto first = gtid;
-    first.sequence = std::max(known, last_before(gtid, old_state)) + 1;
+    auto first = gtid;  // only the last one is known if shared transactions follow it
+    first.sequence = is_history(gtid) ? gtid.sequence : std::max(known, last_before(gtid, old_state)) + 1;
     result.count += gtid.sequence - first.sequence + 1;
     result.ranges.push_back(first == gtid ? gtid.to_string() : first.to_string() + " to " + gtid.to_string());
   }

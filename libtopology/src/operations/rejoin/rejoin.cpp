@@ -41,8 +41,8 @@ Done add_backup_positions(const Operation& operation, Server& server, Server& ma
   const bool has_log = !server.state.binlog_state.empty();
   if (server.state.channels.empty()) {
     auto known = co_await check_position(operation, server, master, positions);
-    if (known && !has_log) {
-      TransactionSet data(*own);
+    if (known) {
+      TransactionSet data(own->united(server.state.binlog_state));
       known = co_await check_skipped_transactions(operation, server, master, std::move(data));
     }
     if (!known) {

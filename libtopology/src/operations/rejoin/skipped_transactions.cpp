@@ -9,8 +9,9 @@ namespace {
 
 Error skip_refusal(const Server& copy, const std::string& transactions) {
   return refusal(
-      "{} would skip the transactions {}, because they have its own server_id; restore a newer backup, or give it "
-      "another server_id",
+      Refusal::purged_logs,
+      "{} would skip the transactions {}, because they have its own server_id; rebuild it, restore a newer backup, or "
+      "give it another server_id",
       copy.key(), transactions);
 }
 

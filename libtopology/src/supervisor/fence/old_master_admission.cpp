@@ -77,8 +77,7 @@ asio::awaitable<bool> OldMasterWatch::has_rejoined(const ServerState& state) {
     }
   }
   // It had its channel when it failed, for example in a switchover, so no rejoin has checked it.
-  if (const auto doubt = context_.keeper->data_doubt(master_.key);
-      doubt && doubt->cause != recovery::DataDoubt::Cause::errant_transactions) {
+  if (const auto doubt = context_.keeper->data_doubt(master_.key); doubt && doubt->is_from_restart()) {
     set_reading({Need::detachment, master_.key.to_string() + " " + doubt->reason});
     co_return false;
   }

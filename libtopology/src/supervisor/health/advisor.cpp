@@ -147,13 +147,26 @@ asio::awaitable<Advisor::Advice> Advisor::advise(MemberStatus member, InstanceKe
     co_return advice;
   }
   operations::Request rebuild("rebuild", member.key);
-  if (member.role != MemberStatus::Role::old_master &&
-      (!member.source || member.state == MemberStatus::State::outside)) {
+  const auto view = context_.view();
+  const auto* const node = view.find(member.key);
+  const auto* const top = view.find(master);
+  if (node == nullptr || top == nullptr) {
+    co_return advice;
+  }
+  if (member.role != MemberStatus::Role::old_master && node->cluster != top->cluster) {
     rebuild.destination = master;
     rebuild.allow.emplace_back(info(Refusal::not_a_replica).name);
   }
   rebuild.accept_data_loss = true;
-  const auto report = co_await operations_->predict(rebuild);
+  auto report = co_await operations_->predict(rebuild);
+  if (report.error.refusal == info(Refusal::semi_sync).name) {  // it is the last replica that acknowledges
+    rebuild.allow.emplace_back(report.error.refusal);
+    report = co_await operations_->predict(rebuild);
+    const auto delay = context_.policy.analysis.settings_of(view.topology->cluster_of(*top)).write_alone_after;
+    report.warnings.push_back(delay > 0s
+                                  ? format("a rebuild stops commits for {} s", delay.count())
+                                  : "commits wait during a rebuild, unless you first use disable-semi-sync-master");
+  }
   rebuild.accept_data_loss = report.loses_data;
   const auto* const purpose = report.end != operations::End::done ? ""
                               : report.extra_transactions == 0    ? "to replace its data, run: "

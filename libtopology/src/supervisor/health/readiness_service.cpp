@@ -261,7 +261,11 @@ asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& fact
 }
 
 asio::awaitable<void> ReadinessService::Impl::ask_servers(const ClusterSelection& selection, Settings settings) {
-  if (co_await cache_.update(selection.topology, selection.servers(), settings, policy_)) {
+  // An operator who asks about one cluster may just have changed it.
+  const auto lifetime = settings == Settings::fresh                                ? steady_clock::duration::zero()
+                        : selection.is_requested && selection.clusters.size() == 1 ? std::chrono::seconds(10)
+                                                                                   : steady_clock::duration::max();
+  if (co_await cache_.update(selection.topology, selection.servers(), lifetime, policy_)) {
     next_guard_ = {};
   }
 }
@@ -274,6 +278,9 @@ asio::awaitable<std::vector<ClusterReadiness>> ReadinessService::Impl::judge(con
   all.stores = context_.store_health();
   all.repair_points = repair_points_;
   all.has_rescue = context_.hooks.has_commands(HookMoment::rescue);
+  all.has_promotion_hook = context_.hooks.has_commands(HookMoment::post_master_failover) ||
+                           context_.hooks.has_commands(HookMoment::post_failover);
+  all.hostname = context_.hostname;
   all.refused_logins = cache_.refused_logins();
   all.supervisor_blockers = blockers_;
   all.last_ping = [this](const InstanceKey& master) { return context_.monitor.detector().last_seen(master); };

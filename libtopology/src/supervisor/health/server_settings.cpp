@@ -13,6 +13,7 @@
 
 #include "control/control_statements.hpp"
 #include "control/expiries.hpp"
+#include "control/login_rules.hpp"
 #include "core/pause.hpp"
 #include "engine/log_scan.hpp"
 #include "topology/mysql/server_control.hpp"
@@ -104,19 +105,6 @@ asio::awaitable<std::vector<BinlogCoordinates>> find_locked_appliers(ServerContr
   co_return positions;
 }
 
-// The password hashes stay on the server.
-asio::awaitable<std::map<std::string, std::size_t>> read_accounts(ServerControl& server, mysql::Deadline deadline) {
-  const std::string question =
-      "SELECT CONCAT(User, '@', Host) AS account, CRC32(CONCAT_WS(',', plugin, ssl_type, IF(plugin = "
-      "'mysql_native_password', authentication_string, ''))) AS login FROM mysql.user LIMIT 10000";
-  const auto rows = co_await server.select(question, question, deadline);
-  std::map<std::string, std::size_t> accounts;
-  for (std::size_t at = 0; rows && at < rows->size(); ++at) {
-    accounts.emplace(rows->row(at).text("account"), rows->row(at).number<std::size_t>("login").value_or(0));
-  }
-  co_return accounts;
-}
-
 asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round> round, InstanceKey server) {
   auto connect = round->options.connect_options(server);
   const auto deadline = steady_clock::now() + round->options.connect_timeout;
@@ -133,7 +121,9 @@ asio::awaitable<Result<mysql::FailoverSettings>> read_one(std::shared_ptr<Round>
     settings->locked_at = co_await find_locked_appliers(**connected, round->options.statement_timeout);
     const auto limit = steady_clock::now() + round->options.statement_timeout;
     settings->expiries = co_await mysql::read_expiries(**connected, limit);
-    settings->accounts = co_await read_accounts(**connected, limit);
+    if (auto logins = co_await mysql::read_login_rules(**connected, limit)) {
+      settings->logins = std::move(*logins);
+    }
   }
   co_return settings;
 }

@@ -25,6 +25,19 @@ bool may_be_locked(const Topology& topology, const InstanceKey& server) {
   return channel != nullptr && instance->lag > channel->sql_delay + lock_check_interval;
 }
 
+// Null unless the server's last probe has shown it writable.
+const Instance* as_master(const Topology& topology, const InstanceKey& server) {
+  const auto index = topology.find(server);
+  const auto* const instance = index ? topology.node(*index).instance() : nullptr;
+  return instance == nullptr || instance->read_only ? nullptr : instance;
+}
+
+bool has_committed_since_reading(const Topology& topology, const InstanceKey& server,
+                                 const std::map<InstanceKey, std::shared_ptr<const Instance>>& probes) {
+  const auto* const now = as_master(topology, server);
+  return now != nullptr && probes.contains(server) && probes.at(server)->self_coordinates != now->self_coordinates;
+}
+
 }  // namespace
 
 struct SettingsCache::Turn {
@@ -59,20 +72,26 @@ std::vector<RefusedLogin> SettingsCache::refused_logins() const {
 }
 
 std::vector<InstanceKey> SettingsCache::servers_to_read(const Topology& topology, std::vector<InstanceKey> servers,
-                                                        SettingsAge age) const {
+                                                        steady_clock::duration lifetime) const {
   for (const auto& each : context_.monitor.refused_logins()) {
     if (each.is_silent) {
       std::erase(servers, each.server);  // it would only delay the answer
     }
   }
-  if (age == SettingsAge::recent) {
+  if (lifetime > steady_clock::duration::zero()) {
     std::erase_if(servers, [&](const InstanceKey& server) {
       const auto known = settings_.find(server);
       if (known == settings_.end()) {
         return false;
       }
       const auto elapsed = steady_clock::now() - read_at_.at(server);
-      return known->second ? elapsed < lock_check_interval || !may_be_locked(topology, server)
+      const auto logins = context_.logins->find(server);
+      if (lifetime != steady_clock::duration::max() && elapsed > std::chrono::seconds(1) &&
+          logins != context_.logins->end() && logins->second.clients.empty() &&
+          as_master(topology, server) != nullptr) {
+        return false;  // its first clients may just have connected
+      }
+      return known->second ? elapsed < (may_be_locked(topology, server) ? lock_check_interval : lifetime)
                            : elapsed < failed_reading_lifetime;
     });
   }
@@ -80,12 +99,13 @@ std::vector<InstanceKey> SettingsCache::servers_to_read(const Topology& topology
 }
 
 asio::awaitable<bool> SettingsCache::update(std::shared_ptr<const Topology> topology, std::vector<InstanceKey> servers,
-                                            SettingsAge age, std::shared_ptr<const SupervisorPolicy> policy) {
+                                            steady_clock::duration lifetime,
+                                            std::shared_ptr<const SupervisorPolicy> policy) {
   forget_restarted_servers();
-  auto unread = servers_to_read(*topology, servers, age);
+  auto unread = servers_to_read(*topology, servers, lifetime);
   while (is_reading_ && !unread.empty()) {
     co_await wait_on(turn_);
-    unread = servers_to_read(*topology, servers, age);
+    unread = servers_to_read(*topology, servers, lifetime);
   }
   if (unread.empty()) {
     co_return false;
@@ -99,13 +119,29 @@ asio::awaitable<bool> SettingsCache::update(std::shared_ptr<const Topology> topo
     if (answer && policy->observes_only) {
       answer->may_promote = true;  // a trial needs no privileges for changes, so missing ones are only a warning
     }
+    if (answer) {
+      if (answer->logins && has_committed_since_reading(*topology, server, probes_)) {
+        answer->logins->clients.insert(safety::unseen_client);
+      }
+      keep_logins(server, std::exchange(answer->logins, std::nullopt));
+    }
     settings_.insert_or_assign(server, std::move(answer));
     read_at_[server] = steady_clock::now();
     if (const auto index = topology->find(server); index && topology->node(*index).instance() != nullptr) {
-      processes_[server] = topology->node(*index).instance()->started;
+      probes_[server] = topology->node(*index).observation->instance;
     }
   }
   co_return true;
+}
+
+// A client with short sessions is not connected at every reading.
+void SettingsCache::keep_logins(const InstanceKey& server, std::optional<mysql::LoginRules> rules) {
+  if (rules) {
+    auto& known = (*context_.logins)[server];
+    rules->clients.merge(known.clients);
+    rules->services.merge(known.services);
+    known = std::move(*rules);
+  }
 }
 
 void SettingsCache::forget(const InstanceKey& server) {
@@ -117,12 +153,17 @@ void SettingsCache::forget(const InstanceKey& server) {
 // A restart replaces every setting with that of the option file.
 void SettingsCache::forget_restarted_servers() {
   const auto topology = context_.discovery.topology();
-  std::erase_if(processes_, [&](const auto& each) {
-    const auto index = topology->find(each.first);
+  std::erase_if(probes_, [&](const auto& each) {
+    const auto& [server, before] = each;
+    const auto index = topology->find(server);
     const auto* const probe = index ? topology->node(*index).instance() : nullptr;
-    const bool is_outdated = probe == nullptr || !is_same_start(probe->started, each.second);
+    const bool is_outdated = probe == nullptr || !is_same_start(probe->started, before->started) ||
+                             probe->flushes_data != before->flushes_data || probe->syncs_binlog != before->syncs_binlog;
+    if (probe == nullptr) {
+      context_.logins->erase(server);
+    }
     if (is_outdated) {
-      forget(each.first);
+      forget(server);
     }
     return is_outdated;
   });

@@ -1,4 +1,4 @@
-// Keeps the settings of servers until they restart, their privileges change, or fresh ones are required.
+// Keeps the settings of servers until they restart, a probe shows a change, or fresh ones are required.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -32,7 +32,8 @@ class SettingsCache {
 
   // Reads the servers whose settings are missing or too old. Returns whether there were any.
   [[nodiscard]] boost::asio::awaitable<bool> update(std::shared_ptr<const Topology> topology,
-                                                    std::vector<InstanceKey> servers, SettingsAge age,
+                                                    std::vector<InstanceKey> servers,
+                                                    std::chrono::steady_clock::duration lifetime,
                                                     std::shared_ptr<const SupervisorPolicy> policy);
   void forget(const InstanceKey& server);
   // Forgets the servers that have restarted, have other privileges, or have begun or ceased to refuse logins.
@@ -44,7 +45,8 @@ class SettingsCache {
   struct Turn;
   void forget_restarted_servers();
   [[nodiscard]] std::vector<InstanceKey> servers_to_read(const Topology& topology, std::vector<InstanceKey> servers,
-                                                         SettingsAge age) const;
+                                                         std::chrono::steady_clock::duration lifetime) const;
+  void keep_logins(const InstanceKey& server, std::optional<mysql::LoginRules> rules);
 
   Context& context_;
   OnForget on_forget_;
@@ -52,7 +54,7 @@ class SettingsCache {
   bool is_reading_ = false;
   SettingsByServer settings_;
   std::map<InstanceKey, std::chrono::steady_clock::time_point> read_at_;
-  std::map<InstanceKey, std::chrono::sys_seconds> processes_;  // the start of each server, as its last probe showed it
+  std::map<InstanceKey, std::shared_ptr<const Instance>> probes_;  // the last one before each reading
   std::optional<ServerIdentity> state_server_;
 };
 

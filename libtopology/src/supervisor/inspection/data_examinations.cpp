@@ -1,4 +1,4 @@
-// Reads the binary logs of a member after its restart, and when it has errant transactions.
+// Reads the binary logs of a member after its restart or an error of its applier, and when it has errant transactions.
 #include "supervisor/inspection/data_examinations.hpp"
 
 #include "core/server_start.hpp"
@@ -7,8 +7,10 @@
 #include "policy/absent_members.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/errant_events.hpp"
+#include "policy/log_continuity.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/durability_proof.hpp"
 #include "recovery/transactions.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -54,29 +56,74 @@ asio::awaitable<Result<bool>> scan(mysql::ServerControl& server, ErrantEvents& e
       co_return scanned.error();
     }
   }
-  co_return events.has_seen_all() || !events.changed().empty();
+  co_return events.has_seen_all() || events.has_changed_data();
+}
+
+// LogContinuity::gap() of the log from that place on. Nothing if the server no longer has it, or does not show it.
+asio::awaitable<Result<std::optional<TransactionSet>>> find_gap(mysql::ServerControl& server, LogContinuity log,
+                                                                BinlogCoordinates from,
+                                                                const recovery::PseudoGtid& limits) {
+  const auto files = co_await server.read_binary_logs(Clock::now() + limits.read_timeout);
+  const auto outcome_of = [&](const Error& error) {
+    return server.is_alive() && error.code != Errc::timeout ? Result<std::optional<TransactionSet>>() : error;
+  };
+  if (!files || !std::ranges::contains(*files, from.file)) {
+    co_return outcome_of(files ? Error() : files.error());
+  }
+  bool goes_on = true;
+  const std::function<bool(const mysql::LogEvent&)> visit = [&](const auto& event) {
+    return goes_on = log.take(event);
+  };
+  for (auto file = std::ranges::find(*files, from.file); goes_on && file != files->end(); ++file) {
+    const mysql::LogRange range{{*file, *file == from.file ? from.position : 0}, ""};
+    if (const auto scanned = co_await scan_log(server, range, limits, visit); !scanned) {
+      co_return outcome_of(scanned.error());
+    }
+  }
+  co_return std::optional(log.gap());
+}
+
+// Whether SQL has set the skip counter in the present process (MariaDB Knowledge Base, "Information Schema
+// SYSTEM_VARIABLES Table"; MySQL Reference Manual, "Performance Schema variables_info Table").
+asio::awaitable<bool> has_used_skip_counter(mysql::ServerControl& server, mysql::Deadline deadline) {
+  const std::string question =
+      server.version().is_mariadb()
+          ? "SELECT 1 FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_NAME = 'SQL_SLAVE_SKIP_COUNTER' AND "
+            "GLOBAL_VALUE_ORIGIN = 'SQL'"
+          : "SELECT 1 FROM performance_schema.variables_info WHERE VARIABLE_NAME LIKE 'sql_%_skip_counter' AND "
+            "VARIABLE_SOURCE = 'DYNAMIC'";
+  const auto rows = co_await server.select(question, question, deadline);
+  co_return rows && !rows->empty();
+}
+
+// The source has refused its position.
+bool is_refused_by_source(const Node& replica) {
+  const auto* const channel = replica.instance()->primary_channel();
+  return channel != nullptr && (channel->last_io_errno == 1236 || channel->last_io_errno == 13114);
 }
 
 }  // namespace
 
 // Returns whether the member has restarted since it was last examined.
-bool DataExaminations::follow_process(const Node& member, const ClusterRecords::value_type& home,
-                                      const FleetView& view) {
+bool DataExaminations::follow_process(const Node& member, const Home& home, const FleetView& view) {
   const auto& server = *member.instance();
   const auto& note = view.note_on(server.key);
   auto& notes = context_.keeper->notes();
   if (note.unflushed_process && !is_same_start(*note.unflushed_process, server.started)) {
     return true;
   }
-  const bool is_unsafe = is_unsafe_in_crash(member, note.deposed || home.second.last_writer() == server.key);
-  if (is_unsafe != note.unflushed_process.has_value() ||
-      (is_unsafe && note.unflushed_log.empty() && !server.self_coordinates.empty())) {
+  const auto unflushed = find_unflushed(member, note.deposed || home.second.last_writer() == server.key);
+  if (unflushed.has_value() != note.unflushed_process.has_value() ||
+      (unflushed && (unflushed->risk != note.crash_risk || unflushed->setting != note.unflushed_setting ||
+                     (note.unflushed_log.empty() && !server.self_coordinates.empty())))) {
     auto& own = notes.contains(server.key) ? notes.at(server.key) : file_note(notes, server.key, home.first);
-    own.unflushed_process = is_unsafe ? std::optional(server.started) : std::nullopt;
-    own.unflushed_log = is_unsafe ? server.self_coordinates.file : "";
-    if (is_unsafe) {
-      context_.log.info({.instance = server.key.to_string()}, "a crash of {} would put its data in doubt (from {} on)",
-                        server.key, own.unflushed_log);
+    own.unflushed_process = unflushed ? std::optional(server.started) : std::nullopt;
+    own.unflushed_log = unflushed ? server.self_coordinates.file : "";
+    own.unflushed_setting = unflushed.value_or(Unflushed()).setting;
+    own.crash_risk = unflushed.value_or(Unflushed()).risk;
+    if (unflushed) {
+      context_.log.info({.instance = server.key.to_string()}, "a crash of {} could damage its {} (from {} on)",
+                        server.key, unflushed->risk == CrashRisk::rows ? "data" : "binary log", own.unflushed_log);
     }
   }
   // The data of a backup is sound once the old binary logs are gone.
@@ -100,14 +147,111 @@ bool DataExaminations::follow_process(const Node& member, const ClusterRecords::
   return !is_examined;
 }
 
+void DataExaminations::mark(const InstanceKey& server, const Home& home, DataDoubt doubt) {
+  auto& notes = context_.keeper->notes();
+  auto& note = notes.contains(server) ? notes.at(server) : file_note(notes, server, home.first);
+  if (!note.doubt) {
+    context_.log.warning({.instance = server.to_string()}, "the data of {} is in doubt: it {}", server, doubt.reason);
+  }
+  if (!note.doubt || note.doubt->cause != doubt.cause) {
+    note.add_doubt(std::move(doubt));
+  }
+}
+
+void DataExaminations::follow_replica(const Node& replica, const Node& master, const Home& home,
+                                      const FleetView& view) {
+  const auto& server = *replica.instance();
+  auto& notes = context_.keeper->notes();
+  const auto own = [&]() -> MemberNote& {
+    return notes.contains(server.key) ? notes.at(server.key) : file_note(notes, server.key, home.first);
+  };
+  if (may_omit(replica, view)) {
+    const bool was_filtered = !own().filters.empty();
+    if (auto doubt = follow_omissions(own(), replica, master, *view.topology)) {
+      mark(server.key, home, std::move(*doubt));
+    }
+    if (!was_filtered && !own().filters.empty()) {
+      context_.log.info({.instance = server.key.to_string()},
+                        "{} has the replication filters {}; their removal would put its data in doubt", server.key,
+                        own().filters);
+    }
+  }
+  const auto& channel = *server.primary_channel();
+  if (channel.last_sql_errno != 0 && !is_started(channel.sql_thread) && !own().applier_stop) {
+    const auto& earlier = progress_[server.key].log_ends.front();
+    own().applier_stop = {applied_by(server),
+                          earlier.empty() ? BinlogCoordinates{server.self_coordinates.file} : earlier};
+    context_.log.info({.instance = server.key.to_string()},
+                      "the applier of {} has stopped with error {}; a skip would put its data in doubt", server.key,
+                      channel.last_sql_errno);
+  }
+}
+
+// After RESET MASTER, or a crash that has cut its log, a master gives its next transactions the GTIDs of earlier ones.
+// While it is read-only, a member that has those can still take its place.
+void DataExaminations::follow_master(const Node& master, const Home& home, const FleetView& view) {
+  const auto& detector = context_.monitor.detector();
+  const auto lost = detector.lost_commits(master.key());
+  const bool is_new = lost != progress_[master.key()].lost_commits && !lost.empty();
+  const auto is_refused = [&](NodeIndex index) {
+    const auto& replica = view.topology->node(index);
+    return is_refused_by_source(replica) &&
+           replica.observation->not_receiving_since < master.observation->check.last_attempted;
+  };
+  if (!is_new && std::ranges::none_of(master.replicas, is_refused)) {
+    return;
+  }
+  const auto state = recovery::observed_state(*master.instance());
+  const auto ping = detector.last_seen(master.key());
+  const auto present = is_new && ping ? recovery::pinged_set(*ping) : recovery::logged_by(state).united(state.executed);
+  const bool is_read_only = ping ? ping->read_only : state.read_only;
+  bool is_compared = true;
+  for (const auto& key : home.second.members) {
+    const auto* const member = key == master.key() ? nullptr : view.find(key);
+    if (member == nullptr || member->instance() == nullptr ||
+        (!is_new && !(member->master == view.topology->find(master.key()) && is_refused(*view.topology->find(key))))) {
+      continue;
+    }
+    const auto own = recovery::originating_on(state, recovery::observed_state(*member->instance()).received);
+    const auto own_lost = recovery::originating_on(state, lost);
+    const bool has_lost_one = is_new && own_lost.subtracted(own) != own_lost;
+    if (present.contains(own) && !has_lost_one) {
+      continue;
+    }
+    is_compared = !is_read_only;
+    if (!is_read_only) {
+      mark(key, home,
+           {DataDoubt::Cause::not_applied,
+            format("has transactions that {} has lost, as after RESET MASTER, and would skip new ones with the same "
+                   "GTIDs: {}",
+                   master.key(), recovery::brief(present.contains(own) ? own_lost : own.subtracted(present)))});
+    }
+  }
+  progress_[master.key()].lost_commits = is_compared ? lost : TransactionSet();
+}
+
+// The examination of errant transactions can begin where the log ended before a probe that showed none.
+void DataExaminations::follow_log(const Node& member, const Subject& subject) {
+  auto& progress = progress_[member.key()];
+  const auto probed_at = member.observation->check.last_attempted;
+  if (std::exchange(progress.master, subject.master) != subject.master || subject.has_restarted) {
+    progress.next_event = {};
+    progress.log_ends = {};
+  } else if (std::exchange(progress.probed_at, probed_at) != probed_at) {
+    progress.log_ends = {std::move(progress.log_ends.back()), subject.server->self_coordinates};
+    if (subject.errant.empty() && subject.master.is_valid()) {
+      progress.next_event = progress.log_ends.front();
+    }
+  }
+}
+
 void DataExaminations::consider(const Cluster& cluster, const FleetView& view) {
   constexpr std::size_t most_at_once = 8;
   const auto& topology = *view.topology;
   const auto& master = topology.node(topology.writable_master(cluster).value_or(cluster.root));
   const auto& record = view.record_of(cluster.id);
-  auto errant = record.last_writer() == master.key() && master.instance() != nullptr
-                    ? errant_transactions(cluster, topology, &master)
-                    : std::map<InstanceKey, TransactionSet>();
+  const bool has_master = record.last_writer() == master.key() && master.instance() != nullptr;
+  auto errant = has_master ? errant_transactions(cluster, topology, &master) : std::map<InstanceKey, TransactionSet>();
   for (const auto index : cluster.members) {
     const auto& member = topology.node(index);
     const auto& key = member.key();
@@ -117,14 +261,28 @@ void DataExaminations::consider(const Cluster& cluster, const FleetView& view) {
         view.note_on(key).copies > 0) {
       continue;
     }
-    Subject subject{member.observation->instance, follow_process(member, *home, view), {}, master.key()};
+    Subject subject{member.observation->instance,
+                    follow_process(member, *home, view),
+                    {},
+                    has_master ? master.key() : InstanceKey()};
     const auto& note = view.note_on(key);
-    if (const auto found = errant.find(key); found != errant.end() && &member != &master && !note.doubt &&
-                                             !recovery::has_each(note.harmless, found->second)) {
+    if (const auto found = errant.find(key);
+        found != errant.end() && &member != &master && !recovery::has_each(note.harmless, found->second)) {
       subject.errant = std::move(found->second);
     }
-    if ((subject.has_restarted || !subject.errant.empty()) && running_ < most_at_once &&
-        Clock::now() >= progress_[key].not_before) {
+    follow_log(member, subject);
+    if (has_master && &member == &master) {
+      follow_master(master, *home, view);
+      if (auto& notes = context_.keeper->notes(); !master.instance()->read_only && notes.contains(key)) {
+        notes.at(key).filters.clear();
+        notes.at(key).applier_stop.reset();
+      }
+    } else if (has_master && member.instance()->is_replica()) {
+      follow_replica(member, master, *home, view);
+    }
+    subject.has_passed_stop = has_passed_stop(note, *subject.server);
+    if ((subject.has_restarted || subject.has_passed_stop || (!subject.errant.empty() && !note.doubt)) &&
+        running_ < most_at_once && Clock::now() >= progress_[key].not_before) {
       ++running_;
       progress_[key].not_before = Clock::time_point::max();
       context_.tasks.spawn("examination of a member's data", examine(shared_from_this(), std::move(subject)));
@@ -143,35 +301,101 @@ DataExaminations::Task DataExaminations::examine(std::shared_ptr<DataExamination
   login.expected_identity = identity_of(server);
   const auto deadline = Clock::now() + options.connect_timeout + options.statement_timeout;
   const auto control = co_await mysql::ServerControl::connect(self->context_.executor, std::move(login), deadline);
-  if (control && subject.has_restarted) {
-    co_await self->examine_restart(**control, server);
-  } else if (control) {
-    co_await self->examine_errant(**control, subject);
+  auto done = control ? Result<void>() : control.error();
+  if (done) {
+    done = co_await (subject.has_restarted     ? self->examine_restart(**control, server)
+                     : subject.has_passed_stop ? self->examine_stop(**control, server)
+                                               : self->examine_errant(**control, subject));
+  }
+  const auto error = done ? "" : done.error().message();
+  if (std::exchange(self->progress_[server.key].error, error) != error && !done) {
+    self->context_.log.warning({.instance = server.key.to_string()},
+                               "cannot examine the binary logs of {}: {}; it is not promoted meanwhile; retrying",
+                               server.key, error);
   }
 }
 
-DataExaminations::Task DataExaminations::examine_restart(mysql::ServerControl& control, const Instance& server) {
+DataExaminations::Done DataExaminations::examine_restart(mysql::ServerControl& control, const Instance& server) {
   const auto timeout = context_.policy.operations.statement_timeout;
-  const auto deadline = Clock::now() + timeout;
-  const auto state = co_await control.read_state(deadline);
+  const auto ping = context_.monitor.detector().last_seen(server.key);
+  const auto state = co_await control.read_state(Clock::now() + timeout);
   if (!state || !is_same_start(state->started, server.started)) {
-    co_return;
+    co_return state ? Result<void>() : state.error();
   }
-  const auto unflushed = context_.keeper->unflushed_process(server.key);
+  const bool is_replica = note_on(*context_.notes, server.key).crash_risk == CrashRisk::log;
+  auto unflushed = context_.keeper->unflushed_process(server.key);
+  // A master that has lost the end of its log may have kept the rows.
+  if (unflushed && !is_replica &&
+      (!context_.monitor.detector().lost_commits(server.key).empty() ||
+       (ping && !recovery::logged_by(*state).contains(recovery::pinged_set(*ping))))) {
+    unflushed->keeps_rows = false;
+  }
   const auto last_mark = context_.keeper->data_mark(server.key);
-  auto doubt = co_await operations::examine_restart(control, *state, unflushed, last_mark, timeout);
+  auto found = co_await operations::examine_restart(control, *state, unflushed, last_mark, timeout);
+  if (!found) {
+    co_return found.error();
+  }
+  // A master's log does not show what it has lost, and neither does that of a replica after several crashes.
+  const auto& crashes = found->logs_after_crashes;
+  auto gap = crashes.empty() || found->doubt ? TransactionSet()
+             : is_replica                    ? applied_by(server)
+                                             : recovery::logged_by(*state);
+  if (crashes.size() == 1 && is_replica) {
+    LogContinuity log(*state, applied_by(server), std::nullopt);
+    const auto read =
+        co_await find_gap(control, std::move(log), {crashes.front()}, context_.policy.recovery.pseudo_gtid);
+    if (!read) {
+      co_return read.error();
+    }
+    gap = read->value_or(gap);
+  }
   const auto& note = note_on(*context_.notes, server.key);
   // An operator or a rebuild may have settled the question meanwhile.
-  if (!doubt || note.data_mark != last_mark || note.unflushed_process.has_value() != unflushed.has_value()) {
-    co_return;
+  if (note.data_mark != last_mark || note.unflushed_process.has_value() != unflushed.has_value()) {
+    co_return Result<void>();
   }
   progress_[server.key].examined_process = server.started;
-  progress_[server.key].next_event = {};
   const bool is_unsafe = unflushed && is_same_start(unflushed->started, server.started);
-  const std::function<void(MemberNote&)> end_process = [is_unsafe](MemberNote& own) {
+  const std::function<void(MemberNote&)> end_process = [&](MemberNote& own) {
     own.unflushed_process = is_unsafe ? own.unflushed_process : std::nullopt;
+    own.log_gap = own.log_gap.united(gap);
+    if (!gap.empty() && is_replica) {
+      context_.keeper->add_doubt_below(server.key, "has a gap in its binary log since a crash");
+    }
   };
-  co_await store(server.key, std::move(*doubt), end_process);
+  co_await store(server.key, std::move(found->doubt), end_process);
+  co_return Result<void>();
+}
+
+// Finds out whether SQL has made the applier skip the transaction at which it had stopped.
+DataExaminations::Done DataExaminations::examine_stop(mysql::ServerControl& control, const Instance& server) {
+  const auto stop = note_on(*context_.notes, server.key).applier_stop;
+  const auto& limits = context_.policy.recovery.pseudo_gtid;
+  auto gap = Result<std::optional<TransactionSet>>();
+  if (stop && server.log_bin && server.log_replica_updates && !applied_by(server).empty()) {
+    LogContinuity log(recovery::observed_state(server), applied_by(server), stop->applied);
+    gap = co_await find_gap(control, std::move(log), stop->log, limits);
+  }
+  if (!gap) {
+    co_return gap.error();
+  }
+  bool has_skipped = *gap && !(*gap)->empty();
+  if (!*gap) {
+    has_skipped = co_await has_used_skip_counter(control, Clock::now() + limits.read_timeout);
+  }
+  if (!stop || note_on(*context_.notes, server.key).applier_stop != stop) {
+    co_return Result<void>();
+  }
+  const DataDoubt doubt{DataDoubt::Cause::not_applied,
+                        "has skipped a transaction at which its applier had stopped, so it may lack rows"};
+  const std::function<void(MemberNote&)> end_stop = [&](MemberNote& own) {
+    own.applier_stop.reset();
+    if (has_skipped) {
+      context_.keeper->add_doubt_below(server.key, doubt.reason);
+    }
+  };
+  co_await store(server.key, has_skipped ? std::optional(doubt) : std::nullopt, end_stop);
+  co_return Result<void>();
 }
 
 // The probes may be older than a change of the master.
@@ -183,7 +407,7 @@ asio::awaitable<bool> DataExaminations::is_lacked_by_master(const Subject& subje
       !recovery::has_each(recovery::history_of(*seen->instance, subject.server->server_id), subject.errant);
 }
 
-DataExaminations::Task DataExaminations::examine_errant(mysql::ServerControl& control, const Subject& subject) {
+DataExaminations::Done DataExaminations::examine_errant(mysql::ServerControl& control, const Subject& subject) {
   const auto& server = *subject.server;
   const auto harmless = note_on(*context_.notes, server.key).harmless;
   const auto master = context_.keeper->last_probe(subject.master);
@@ -199,20 +423,20 @@ DataExaminations::Task DataExaminations::examine_errant(mysql::ServerControl& co
     is_complete = co_await scan(control, events, from, context_.policy.recovery.pseudo_gtid);
   }
   if (!is_complete || (!*is_complete && is_continued)) {
-    co_return;
+    co_return is_complete ? Result<void>() : is_complete.error();
   }
   std::optional<DataDoubt> doubt;
-  if (*is_complete && events.changed().empty()) {
+  if (*is_complete && !events.has_changed_data()) {
     progress_[server.key].next_event = from;
   } else {
     const bool is_confirmed = co_await is_lacked_by_master(subject);
     if (!is_confirmed) {
-      co_return;
+      co_return Result<void>();
     }
     doubt = {DataDoubt::Cause::errant_transactions,
-             format("has errant transactions that {}: {}",
-                    *is_complete ? "have changed " + events.changed() : "are no longer in its binary logs",
-                    recovery::brief(subject.errant)),
+             "has errant transactions that " +
+                 (*is_complete ? events.describe_changes()
+                               : "are no longer in its binary logs: " + recovery::brief(subject.errant)),
              subject.errant};
   }
   const std::function<void(MemberNote&)> accept = [errant =
@@ -224,9 +448,9 @@ DataExaminations::Task DataExaminations::examine_errant(mysql::ServerControl& co
       note_on(*context_.notes, server.key).harmless == harmless) {
     co_await store(server.key, std::move(doubt), accept);
   }
+  co_return Result<void>();
 }
 
-// A crash outranks errant transactions, which a rewind could undo.
 DataExaminations::Task DataExaminations::store(InstanceKey server, std::optional<DataDoubt> doubt,
                                                std::function<void(MemberNote&)> change) {
   if (context_.is_stopped || context_.jobs->changes(server) || note_on(*context_.notes, server).copies > 0) {
@@ -242,7 +466,9 @@ DataExaminations::Task DataExaminations::store(InstanceKey server, std::optional
   }
   const std::function<void(MemberNote&)> amendment = [&](MemberNote& note) {
     change(note);
-    note.doubt = doubt ? doubt : note.doubt;
+    if (doubt) {
+      note.add_doubt(*doubt);
+    }
   };
   [[maybe_unused]] const auto stored = co_await context_.keeper->amend(server, amendment);  // or else by the next round
   context_.wake();

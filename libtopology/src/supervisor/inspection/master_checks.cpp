@@ -71,11 +71,12 @@ void RestartEvidence::record_data_mark() {
 }
 
 RestartEvidence::Task RestartEvidence::store_data_mark() {
-  const auto mark = std::exchange(data_mark_, std::nullopt);
+  auto mark = std::exchange(data_mark_, std::nullopt);
   next_data_mark_ = {};
   if (mark) {
     const std::function<void(MemberNote&)> change = [&](MemberNote& note) {
       if (!note.data_mark || is_still_valid(*note.data_mark, *mark)) {  // else an operation has given it a source since
+        mark->flushed_lsn = std::max(mark->flushed_lsn, note.data_mark ? note.data_mark->flushed_lsn : 0);
         note.data_mark = mark;
       }
     };

@@ -94,6 +94,13 @@ class ClusterDrain {
       const auto left = co_await run_.await(readers, deadline);
       run_.report.warnings.insert(run_.report.warnings.end(), left && !left->empty() ? 1 : 0, left ? *left : "");
     }
+    if (const auto* const home = run_.drains.context.keeper->record_of(*leaving_.begin());
+        done && run_.options.dry_run && home != nullptr && leaving_.contains(home->second.stream.replica) &&
+        can_move_stream(home->second, run_.view)) {
+      run_.report.warnings.push_back(
+          format("the stream would move from {}, which ends the sessions of its readers; they need GTIDs to continue",
+                 home->second.stream.replica));
+    }
     if (done && plan_.lower_wait_count) {
       run_.report.warnings.push_back(
           format("semi-sync is lowered until {}, so a failure of the master may lose commits",

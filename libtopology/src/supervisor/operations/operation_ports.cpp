@@ -167,7 +167,8 @@ PlannedOperations::Task PlannedOperations::record_outcome(const Job& job) {
               .drain = note.drain,
               .lost = note.lost,
               .deposed = note.deposed,
-              .is_joining = note.is_joining};
+              .is_joining = note.is_joining,
+              .accepted_skips = note.accepted_skips};
     };
   } else if (job.row.kind == operations::Kind::rehearse_rescue && context_.hooks.has_commands(HookMoment::rescue)) {
     change = [&](MemberNote& note) {

@@ -138,6 +138,9 @@ operations::Options PlannedOperations::options() const {
   options.unresolve = context_.unresolve;
   add_hook_options(options);
   options.describe = [this](recovery::Contender& contender) { renew(contender, context_); };
+  options.known_clients = [logins = context_.logins](const InstanceKey& key) {
+    return logins->contains(key) ? logins->at(key).clients : std::set<std::string>();
+  };
   options.choice = context_.policy.choice;
   add_records(options, context_);
   options.maintenance = [this](const InstanceKey& key) {

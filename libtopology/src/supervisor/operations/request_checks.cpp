@@ -246,6 +246,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   auto rejoin = rejoin_request(*view.topology, *found);
   request.destination = rejoin.destination.value();
   request.siblings = std::move(rejoin.siblings);
+  request.handover = std::move(rejoin.handover);
   request.tls = std::move(rejoin.tls);
   request.channel_options = std::move(rejoin.channel_options);
   if (!request.allows(Refusal::identity)) {

@@ -149,6 +149,7 @@ void report_old_master(const RecoveryRun& run, const StoredJournal& journal, con
   recovery.ended_at = stored_now();
   recovery.successful = report.successful();
   recovery.successor = report.successor.value_or(InstanceKey{});
+  recovery.successor_coordinates = report.successor_coordinates;
   recovery.participants = report.followers;
   run.on_old_master(replaced_by(recovery, report.may_be_writable, journal.entries(), run.order));
 }

@@ -17,6 +17,7 @@
 #include "supervisor/recovery/resumption.hpp"
 #include "supervisor/recovery/stored_journal.hpp"
 #include "supervisor/state/probe_group.hpp"
+#include "supervisor/state/record_keeper.hpp"
 #include "topology/detail/certificate_json.hpp"
 #include "topology/recovery/journal.hpp"
 #include "topology/supervisor/policy.hpp"
@@ -309,6 +310,12 @@ asio::awaitable<RecoveryReport> run_recovery(Context& context, Finding finding, 
                                context.monitor.detector().pings(finding.key),
                                begun,
                                judgements.contains(finding.key) && judgements.at(finding.key).is_refused};
+  // The last ping is newer than the last reading of the mark, and is forgotten with the master.
+  if (auto& notes = context.keeper->notes();
+      details.last_seen && notes.contains(finding.key) && notes.at(finding.key).data_mark) {
+    auto& lsn = notes.at(finding.key).data_mark->flushed_lsn;
+    lsn = std::max(lsn, details.last_seen->flushed_lsn);
+  }
   StoredJournal journal(context.store, journal_options(finding, run, context));
   StorePublication publication(context, finding.cluster.alias);
   const auto uid = journal.recovery().uid;

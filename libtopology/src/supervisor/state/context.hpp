@@ -42,7 +42,8 @@ struct Context : SupervisorPorts {
             records,
             activities.changes(),
             notes,
-            are_recoveries_disabled};
+            are_recoveries_disabled,
+            logins};
   }
   // Whether the server's probe is late, but has not timed out yet. That includes the first probe after an election.
   [[nodiscard]] bool is_silent(const InstanceKey& server) const;
@@ -67,8 +68,9 @@ struct Context : SupervisorPorts {
   std::shared_ptr<JobList> jobs;
   std::shared_ptr<FenceList> fence_list;
   std::shared_ptr<RecordKeeper> keeper;
-  std::shared_ptr<const ClusterRecords> records;  // the keeper's
-  std::shared_ptr<const MemberNotes> notes;       // likewise
+  std::shared_ptr<const ClusterRecords> records;                          // the keeper's
+  std::shared_ptr<const MemberNotes> notes;                               // likewise
+  std::shared_ptr<KnownLogins> logins = std::make_shared<KnownLogins>();  // see SettingsCache
   bool are_recoveries_disabled = false;
   bool is_stopped = false;
 };

@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "engine/operation.hpp"
+#include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/members.hpp"
 #include "recovery/ackers.hpp"
@@ -430,8 +431,40 @@ bool RecordKeeper::may_enlist(const InstanceKey& replica) const {
 
 std::optional<recovery::UnflushedProcess> RecordKeeper::unflushed_process(const InstanceKey& server) const {
   const auto& note = note_on(notes_, server);
-  return note.unflushed_process ? std::optional(recovery::UnflushedProcess{*note.unflushed_process, note.unflushed_log})
-                                : std::nullopt;
+  if (!note.unflushed_process) {
+    return std::nullopt;
+  }
+  const auto* const home = record_of(server);
+  const bool is_master = home != nullptr && home->second.last_writer() == server && !is_old_master(server);
+  return recovery::UnflushedProcess{
+      *note.unflushed_process, note.unflushed_log, note.unflushed_setting,
+      note.crash_risk == CrashRisk::log || (note.crash_risk == CrashRisk::masters_log && is_master)};
+}
+
+void RecordKeeper::add_doubt_below(const InstanceKey& server, const std::string& reason) {
+  const auto view = context_.view();
+  const auto* const top = view.find(server);
+  const auto* const home = record_of(server);
+  auto below = top == nullptr || home == nullptr ? std::vector<NodeIndex>() : top->replicas;
+  while (!below.empty()) {
+    const auto& replica = view.topology->node(below.back());
+    below.pop_back();
+    if (&replica != top && replica.key() != home->second.last_writer()) {
+      file_note(notes_, replica.key(), home->first)
+          .add_doubt(
+              {recovery::DataDoubt::Cause::not_applied, format("has replicated from {}, which {}", server, reason)});
+      below.insert(below.end(), replica.replicas.begin(), replica.replicas.end());
+    }
+  }
+}
+
+RecordKeeper::Done RecordKeeper::add_doubt(InstanceKey server, recovery::DataDoubt doubt) {
+  const std::function<void(MemberNote&)> mark = [&](MemberNote& note) {
+    add_doubt_below(server, doubt.reason);
+    note.add_doubt(doubt);
+    note.applier_stop.reset();
+  };
+  co_return co_await amend(server, mark);
 }
 
 std::optional<recovery::DataDoubt> RecordKeeper::data_doubt(const InstanceKey& server) const {

@@ -24,6 +24,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
 
   // Changes the note on a server, and returns when that is stored. After an error it may still be stored later.
   [[nodiscard]] Done amend(InstanceKey server, std::function<void(MemberNote&)> change);
+  // Marks the servers that receive through this one. The next save() stores that.
+  void add_doubt_below(const InstanceKey& server, const std::string& reason);
   // Changes that are made through these two are stored by the next save().
   [[nodiscard]] ClusterRecords& records() noexcept { return records_; }
   [[nodiscard]] MemberNotes& notes() noexcept { return notes_; }
@@ -60,6 +62,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] bool is_guarded(const InstanceKey& server) const override;
   [[nodiscard]] bool may_enlist(const InstanceKey& replica) const override;
   [[nodiscard]] std::optional<recovery::DataDoubt> data_doubt(const InstanceKey& server) const override;
+  [[nodiscard]] Done add_doubt(InstanceKey server, recovery::DataDoubt doubt) override;
   [[nodiscard]] std::optional<recovery::UnflushedProcess> unflushed_process(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;

@@ -10,7 +10,7 @@ import { Host, Tag } from './page_parts.tsx';
 
 function AcceptData({ server }: { server: Key }) {
   return (
-    <FoldedAction title="Accept its data" effect="Compare it with the master's first. The server can then be promoted again." path="/instances/{host}/{port}/acknowledge-errant" values={{ host: server.Hostname, port: server.Port }} label="Acknowledge">
+    <FoldedAction title="Accept its data" effect="The server can then be promoted again." path="/instances/{host}/{port}/acknowledge-errant" values={{ host: server.Hostname, port: server.Port }} label="Acknowledge">
       <Field name="comment" label="Reason" />
     </FoldedAction>
   );
@@ -23,7 +23,7 @@ function controlFor(action: HealthAction): ComponentChildren {
   if (request) return <OperationButton key={command} {...request} />;
   if (operation === 'recover' || operation === 'resume') return null;
   if (operation === 'enable-global-recoveries') return <ActionForm key={command} path="/automation/enable" label="Enable automatic recovery" />;
-  if (key && operation === 'ack-errant-transactions') return <AcceptData key={command} server={key} />;
+  if (key && operation === 'accept-data') return <AcceptData key={command} server={key} />;
   if (!key || (operation !== 'end-downtime' && operation !== 'end-maintenance')) return undefined;
   const label = operation === 'end-downtime' ? 'End its downtime' : 'End its maintenance';
   return <ActionForm key={command} path={`/instances/{host}/{port}/${operation}`} values={{ host: key.Hostname, port: key.Port }} label={label} />;

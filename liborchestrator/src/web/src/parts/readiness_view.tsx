@@ -4,7 +4,7 @@ import { count, nameOf } from '../text.ts';
 import { Facts, Host, Tag } from './page_parts.tsx';
 import { Remedy } from './problem_list.tsx';
 
-export const failoverOf = ({ readiness }: Health): string => (readiness && readiness.Health?.CanFailOver !== 'unknown' ? (readiness.IsReady ? 'ready' : 'not ready') : 'unknown');
+export const failoverOf = ({ readiness }: Health): string => (readiness && readiness.Health?.CanFailOver !== 'unknown' ? (!readiness.IsReady ? 'not ready' : readiness.Health?.CanFailOver === 'no' ? 'not for a lost host' : 'ready') : 'unknown');
 export const durabilityOf = ({ durability }: Health): string => (durability === 'degraded' ? 'semi-sync, degraded' : durability);
 export const worstLagOf = ({ worstLagSeconds: lag }: Health): string => (lag === undefined ? 'unknown' : `${lag} s`);
 
