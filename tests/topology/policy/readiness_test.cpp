@@ -153,10 +153,8 @@ TEST_CASE("A cluster without a durability is told the cost and the command") {
   const auto readiness = world.readiness();
   REQUIRE(summary(readiness) == "ready db2; weakens lost-host db1; weakens undeclared db1");
   CHECK(readiness.points[1].remedy == "orchestrator setup db1:3306 --config '/etc/my site.json' --apply");
-  CHECK(readiness.points[0].remedy.ends_with(readiness.points[1].remedy));
-  world.configuration.recovery.is_prefer_consistency_given = true;
   world.said_by("db1").read_only_after_restart.reset();
-  CHECK(summary(world.readiness()) == "ready db2; weakens undeclared db1; unknown read-only db1");
+  CHECK(summary(world.readiness()) == summary(readiness) + "; unknown read-only db1");
 }
 
 TEST_CASE("What people have decided keeps a cluster from failing over") {

@@ -87,8 +87,10 @@ void World::crash(Host host) {
   const auto& unflushed = server.process->last_unflushed;
   const auto& settings = server.process->settings;
   if (settings.flush_log_at_commit != 1 || settings.sync_binlog != 1 || (unflushed && now - *unflushed < 2s)) {
-    // A MariaDB replica stores its position with its rows.
-    const bool keeps_rows = is_mariadb() && server.channel && !server.channel->is_by_position && !server.is_writable();
+    // A MariaDB replica stores its position with its rows. A master in a switchover has a channel too.
+    const bool has_written_last =
+        !server.log.empty() && server.log.back().origin == host && server.log.back().kind == Transaction::Kind::rows;
+    const bool keeps_rows = is_mariadb() && server.channel && !server.channel->is_by_position && !has_written_last;
     server.has_crashed_unflushed |= !keeps_rows;
     const auto logged = server.log.empty() ? server.last_purged().sequence : server.log.back().sequence;
     if (keeps_rows && logged != server.slave_position.sequence)
