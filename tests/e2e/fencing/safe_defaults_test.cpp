@@ -100,6 +100,26 @@ TEST_CASE("A replica takes writes only with --allow second-writer") {
   }
 }
 
+TEST_CASE("The fence ends the sessions in which a promotion may still be pending") {
+  const auto flavour = GENERATE(sandbox::Flavour::mariadb, sandbox::Flavour::mysql);
+  WatchedCluster shop({.flavour = flavour, .servers = 2});
+  auto& master = shop.servers[0];
+  shop.start();
+  REQUIRE(shop.shows({"status"}, 0, "asynchronous  yes"));
+  master.kill();
+  REQUIRE(shop.logs("has taken the place of"));
+  REQUIRE(shop.node.stop() == 0);
+  shop.servers.set_role_at_start(0, Role::replica);
+  shop.servers.start(0);
+  master.execute(flavour == sandbox::Flavour::mysql ? "SET GLOBAL super_read_only = ON" : "SET GLOBAL read_only = ON");
+  auto earlier = master.connect(sandbox::recovery_account());
+  auto other = master.connect(sandbox::root_account());
+  const auto listing =
+      "SELECT 1 FROM information_schema.processlist WHERE ID = " + earlier.query("SELECT CONNECTION_ID()").scalar();
+  shop.node.start();
+  CHECK(support::wait_until([&] { return other.query(listing).empty(); }, deadline));
+}
+
 TEST_CASE("An old master is fenced while recoveries are disabled") {
   WatchedCluster shop({.servers = 2, .shows_option_file = true});
   shop.start();

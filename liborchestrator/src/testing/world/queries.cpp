@@ -249,6 +249,14 @@ Reply one_session(const Call& call) {
   return call.process.sessions.contains(id) ? one_row({{"ID", to_string(id)}}) : Reply();
 }
 
+Reply earlier_sessions(const Call& call) {
+  Table table{{"ID"}};
+  for (const auto& [id, session] : call.process.sessions) {
+    if (id < call.session.id && session->client != call.host) table.rows.push_back({to_string(id)});
+  }
+  return {std::move(table)};
+}
+
 Reply wait_for_gtids(const Call& call) {
   const bool is_mariadb = call.world.is_mariadb();
   const auto is_applied = [&](const Transaction& each) {
@@ -313,6 +321,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SELECT ID, USER", "'unauthenticated user'", client_sessions},
     {"SELECT ID, USER", "FOR UPDATE", long_writes},
     {"SELECT ID ", "WHERE ID = ", one_session},
+    {"SELECT ID ", "WHERE ID < ", earlier_sessions},
     {"SELECT WAIT_FOR_EXECUTED_GTID_SET", "", wait_for_gtids},
     {"SELECT MASTER_GTID_WAIT", "", wait_for_gtids},
     {"SELECT ", "_POS_WAIT(", wait_for_coordinates},

@@ -191,6 +191,11 @@ asio::awaitable<bool> OldMasterWatch::fence(ServerControl& control) {
     co_await evidence.begin(deadline);
   }
   auto state = co_await control.read_state(deadline);
+  if (state && state->read_only && must_end_earlier_sessions()) {
+    co_await end_earlier_sessions(control);
+    deadline = steady_clock::now() + reading_timeout;
+    state = co_await control.read_state(deadline);
+  }
   if (state && state->read_only && must_stop_events(*state)) {
     co_await stop_events();
     deadline = steady_clock::now() + reading_timeout;
@@ -248,6 +253,30 @@ asio::awaitable<bool> OldMasterWatch::fence(ServerControl& control) {
   auto fenced_master = co_await evidence.after_fence(*state, *fenced, limit);
   co_await settle_certificate(control, std::move(fenced_master));
   co_return true;
+}
+
+// The sessions of a running operation or copy are still needed.
+bool OldMasterWatch::must_end_earlier_sessions() const {
+  return !has_ended_earlier_sessions_ && may_change() && !is_copy() && !context_.jobs->changes(master_.key);
+}
+
+// A server that was lost during its promotion may still execute the read_only = 0 that was sent to it, and monitor()
+// would take that for the decision of an operator. Every account may list and end its own sessions.
+asio::awaitable<void> OldMasterWatch::end_earlier_sessions(ServerControl& control) {
+  const std::string question =
+      "SELECT ID FROM information_schema.processlist WHERE ID < CONNECTION_ID() AND COMMAND IN ('Sleep', 'Query') "
+      "AND USER = LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER())))";
+  const auto deadline = steady_clock::now() + reading_timeout;
+  const auto sessions = co_await control.select(question, question, deadline);
+  auto ended = sessions ? Result<void>() : sessions.error();
+  for (std::size_t at = 0; ended && at < sessions->size() && must_end_earlier_sessions(); ++at) {
+    const auto id = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
+    ended = co_await control.end_session(id, steady_clock::now() + reading_timeout);
+  }
+  has_ended_earlier_sessions_ = ended.has_value();
+  if (!ended) {
+    report_error(ended.error().message());
+  }
 }
 
 // MySQL's super_read_only stops events. Until the server is replaced, a recovery may make it the master again.

@@ -71,6 +71,8 @@ class OldMasterWatch : public std::enable_shared_from_this<OldMasterWatch> {
   boost::asio::awaitable<void> handle_other_server(std::string error);
   // Returns whether the server refuses writes now.
   boost::asio::awaitable<bool> fence(mysql::ServerControl& control);
+  [[nodiscard]] bool must_end_earlier_sessions() const;
+  boost::asio::awaitable<void> end_earlier_sessions(mysql::ServerControl& control);
   [[nodiscard]] bool must_stop_events(const ServerState& state) const;
   boost::asio::awaitable<void> stop_events();
   // Whether a server that came back replicating has rejoined. One that has diverged needs a detachment.
@@ -106,6 +108,7 @@ class OldMasterWatch : public std::enable_shared_from_this<OldMasterWatch> {
   bool over_ = master_.is_settled;
   std::chrono::milliseconds login_time_{0};  // its cluster may be as far away as it is
   bool has_lost_address_ = false;
+  bool has_ended_earlier_sessions_ = false;
   bool has_stopped_events_ = false;  // or has tried, since the last login
   bool has_left_ = false;            // it was seen without a source, so any later source was set on purpose
 };
