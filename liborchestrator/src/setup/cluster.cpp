@@ -328,7 +328,9 @@ Result<void> Cluster::dry_run(const std::vector<topology::operations::Request>& 
 
 Result<void> Cluster::dry_run_takeover() {
   const auto report = wait_for(predictor_.dry_run(topology::operations::takeover(master().key))).report;
-  return report.end == topology::operations::End::done ? Result<void>() : failure("{}", report.message);
+  auto error = failure("{}", report.message);
+  error.refusal = report.error.refusal;
+  return report.end == topology::operations::End::done ? Result<void>() : error;
 }
 
 Result<void> Cluster::dry_run_failover() {

@@ -1,5 +1,6 @@
 // Only the new accounts show whether their privileges are enough.
 #include "setup/plan.hpp"
+#include "topology/refusal.hpp"
 #include "topology/text.hpp"
 
 namespace orchestrator::setup {
@@ -134,13 +135,15 @@ Result<void> verify(Cluster& administered, const Options& options, const Account
   if (const auto failover = cluster.dry_run_failover(); !failover) {
     return failure("a failover would not work yet: {}", failover.error().context);
   }
-  if (const auto takeover = cluster.dry_run_takeover(); !takeover && !has_account) {
+  if (const auto takeover = cluster.dry_run_takeover(); !takeover) {
+    // Only the operator knows whether the application uses an account that a replica would refuse.
+    if (has_account && takeover.error().refusal != info(topology::Refusal::admission).name) {
+      return failure("a switchover would not work yet: {}", takeover.error().context);
+    }
     print("The dry run of a failover has passed.\nWarning: a switchover would not work yet: " +
           topology::log_text(takeover.error().context) +
-          ". Add ReplicationUser and ReplicationPassword to the configuration.\n");
+          (has_account ? "\n" : ". Add ReplicationUser and ReplicationPassword to the configuration.\n"));
     return {};
-  } else if (!takeover) {
-    return failure("a switchover would not work yet: {}", takeover.error().context);
   }
   print("Dry runs of a failover and a switchover have passed.\n");
   return verify_return(cluster, options, print);
