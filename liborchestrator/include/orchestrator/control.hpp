@@ -239,7 +239,6 @@ class Control {
   Pending<void> forget(Key instance);
   // Ends the doubt about the server's data, and accepts the errant transactions that it has now.
   Pending<void> accept_data(Key replica, std::string_view comment);
-  Pending<void> acknowledge_errant(Key replica, std::string_view comment) { return accept_data(replica, comment); }
   // The duration must be positive.
   Pending<void> begin_downtime(Key instance, std::string_view owner, std::string_view reason,
                                std::chrono::seconds duration);

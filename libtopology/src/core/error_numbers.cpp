@@ -61,4 +61,9 @@ bool is_connection_refusal(std::uint32_t io_errno) noexcept {
   return contains(login_refusals, io_errno);
 }
 
+// ER_SOURCE_FATAL_ERROR_READING_BINLOG, which the replica status of MySQL 8 shows as 13114.
+bool is_position_refusal(std::uint32_t io_errno) noexcept {
+  return io_errno == 1236 || io_errno == 13114;
+}
+
 }  // namespace topology

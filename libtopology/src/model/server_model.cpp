@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "control/change_source.hpp"
+#include "core/error_numbers.hpp"
 #include "core/gtid_list.hpp"
 #include "core/outside_channels.hpp"
 #include "core/overloaded.hpp"
@@ -424,9 +425,8 @@ void ServerModel::add(Server server) {
     channels.front().last_sql_errno = applier_errors.at(key);
   }
   for (const auto& channel : server.is_real ? server.state.channels : std::vector<ReplicationChannel>()) {
-    constexpr std::array<std::uint32_t, 2> position_refused{1236, 13114};
     if ((channel.io_thread == ThreadState::other && channel.last_io_errno != 0) ||
-        std::ranges::count(position_refused, channel.last_io_errno) > 0) {
+        is_position_refusal(channel.last_io_errno)) {
       server.disconnected.emplace(channel.name, channel);
     }
     // A stopped receiver may have left half a transaction, which is never applied.

@@ -36,12 +36,16 @@ std::string filters_above(const Node& replica, const Node* master, const Topolog
   return "";
 }
 
+std::string describe_former_filters(std::string_view filters) {
+  return format("has replicated through filters ({}), so it may lack rows", filters);
+}
+
 // What the stored mark does not show yet, or need not show.
 std::string describe_unstored(const Node& member, const FleetView& view) {
   const auto& note = view.note_on(member.key());
   const auto& server = *member.instance();
   if (!note.filters.empty() && server.is_replica() && filters_above(member, nullptr, *view.topology).empty()) {
-    return format("has replicated through filters ({}), so it may lack rows", note.filters);
+    return describe_former_filters(note.filters);
   }
   return has_passed_stop(note, server) ? "has continued after an error of its applier, and has not been examined yet"
                                        : describe_unsent(member, *view.topology);
@@ -174,7 +178,7 @@ std::optional<recovery::DataDoubt> follow_omissions(MemberNote& note, const Node
       recovery::are_filters_of_master(filters, {master.key(), master.observation->instance, {}}, {});
   if (const auto former = std::exchange(note.filters, are_shared ? "" : filters);
       !former.empty() && former != filters && note.filters.empty()) {
-    return recovery::DataDoubt{cause, format("has replicated through filters ({}), so it may lack rows", former)};
+    return recovery::DataDoubt{cause, describe_former_filters(former)};
   }
   if (!server.skipped_errors.empty() && server.skipped_errors != note.accepted_skips) {
     return recovery::DataDoubt{

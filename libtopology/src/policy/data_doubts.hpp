@@ -28,7 +28,7 @@ struct Unflushed {
 // Nothing if the member survives any crash whole.
 [[nodiscard]] std::optional<Unflushed> find_unflushed(const Node& member, bool is_or_was_master);
 
-// The position of a replica's applier, without the replica's own writes on MariaDB.
+// The position of a replica's applier, without the replica's own writes.
 [[nodiscard]] TransactionSet applied_by(const Instance& replica);
 // Whether the applier has moved on since MemberNote::applier_stop.
 [[nodiscard]] bool has_passed_stop(const MemberNote& note, const Instance& replica);

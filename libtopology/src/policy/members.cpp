@@ -148,7 +148,7 @@ class MemberAssessment {
   // A drain excuses a server that is down or stopped, but undrain cannot correct these.
   [[nodiscard]] bool needs_repair(const Node& node) const {
     const auto has_failed = [](const ReplicationChannel& each) {
-      return each.last_sql_errno != 0 || each.last_io_errno == 1236 || each.last_io_errno == 13114;
+      return each.last_sql_errno != 0 || is_position_refusal(each.last_io_errno);
     };
     return node.observation->check.last_check_valid &&
            (view_.note_on(node.key()).doubt || std::ranges::any_of(node.instance()->channels, has_failed));

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <utility>
 
+#include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "following.hpp"
 #include "recovery/doubt.hpp"
@@ -77,11 +78,10 @@ TransactionSet written_by(const TransactionSet& set, const LostMaster& lost) {
   return TransactionSet(std::move(part));
 }
 
-// ER_MASTER_FATAL_ERROR_READING_BINLOG, which the replica status of MySQL 8 shows as 13114.
 bool was_rejected_by(const ServerState& replica, const LostMaster& lost) {
   return std::ranges::any_of(replica.channels, [&](const ReplicationChannel& channel) {
     const bool is_from_master = replica.channels.size() == 1 || channel.source == lost.key;
-    return is_from_master && (channel.last_io_errno == 1236 || channel.last_io_errno == 13114);
+    return is_from_master && is_position_refusal(channel.last_io_errno);
   });
 }
 

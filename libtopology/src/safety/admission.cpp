@@ -116,7 +116,7 @@ void add_rules(const LoginRules& own, const LoginRules& master, Lockouts& found)
     }
   }
   if (offers_tls(master) && !offers_tls(own)) {
-    found.push_back({"it offers no TLS, as the master does, so clients that insist on TLS could not connect",
+    found.push_back({"only the master offers TLS, so clients that insist on TLS could not connect",
                      "give it a certificate", false});
   }
 }

@@ -1,4 +1,5 @@
-// A replica that has the GTID of a transaction without its rows is not promoted, and a gap in its log strands nobody.
+// A replica that has the GTID of a transaction without its rows is not promoted. A replica with a gap in its binary log
+// does not become the source of a replica that needs the missing transactions.
 #include <filesystem>
 
 #include "watched_pair.hpp"
@@ -90,7 +91,7 @@ TEST_CASE("a replica is in doubt when its master reuses GTIDs, or has some that 
   CHECK(shop.run({"switchover", "shop", shop[1].endpoint(), "--dry-run"}) != 0);
 }
 
-TEST_CASE("a replica whose log has lost its end is promoted, but serves nobody who is behind that point") {
+TEST_CASE("a replica with a truncated binary log can be promoted, but no replica that is behind is moved below it") {
   Pair shop(Flavour::mariadb, {}, {}, 3);
   REQUIRE(shop.catches_up(2, 0));
   shop[2].execute("STOP SLAVE");

@@ -76,7 +76,7 @@ void check_members(sandbox::Flavour flavour) {
     if (flavour == sandbox::Flavour::mysql) replica.execute("SET GLOBAL super_read_only = OFF");
     replica.execute("DROP DATABASE IF EXISTS " + name);
     CHECK_THAT(shop.await(2, MemberState::diverged), Contains("accept-data") && Contains("rebuild would be refused"));
-    REQUIRE(blocking(shop.control->acknowledge_errant(shop.key(2), "no such database")));
+    REQUIRE(blocking(shop.control->accept_data(shop.key(2), "no such database")));
     shop.await(2, MemberState::ok);
   }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
 #include "policy/members.hpp"
@@ -47,14 +48,13 @@ std::optional<operations::Request> way_back(const MemberStatus& member, const In
 // A new copy cures neither the network nor an account.
 bool may_need_copy(const MemberStatus& member, const FleetView& view) {
   using enum MemberStatus::State;
-  constexpr std::array<std::uint32_t, 2> position_refused{1236, 13114};
   const auto index = view.topology->find(member.key);
   if (!index || !view.topology->node(*index).observation->check.last_check_valid ||
       member.role == MemberStatus::Role::master) {
     return false;
   }
   const auto is_about_data = [&](const ReplicationChannel& each) {
-    return each.last_io_errno == 0 || std::ranges::count(position_refused, each.last_io_errno) > 0;
+    return each.last_io_errno == 0 || is_position_refusal(each.last_io_errno);
   };
   return member.state == incomplete || member.state == diverged ||
          (member.state == broken &&

@@ -119,11 +119,11 @@ asio::awaitable<bool> SettingsCache::update(std::shared_ptr<const Topology> topo
     if (answer && policy->observes_only) {
       answer->may_promote = true;  // a trial needs no privileges for changes, so missing ones are only a warning
     }
-    if (answer) {
-      if (answer->logins && has_committed_since_reading(*topology, server, probes_)) {
+    if (answer && answer->logins) {
+      if (has_committed_since_reading(*topology, server, probes_)) {
         answer->logins->clients.insert(safety::unseen_client);
       }
-      keep_logins(server, std::exchange(answer->logins, std::nullopt));
+      keep_logins(server, *std::exchange(answer->logins, std::nullopt));
     }
     settings_.insert_or_assign(server, std::move(answer));
     read_at_[server] = steady_clock::now();
@@ -135,13 +135,11 @@ asio::awaitable<bool> SettingsCache::update(std::shared_ptr<const Topology> topo
 }
 
 // A client with short sessions is not connected at every reading.
-void SettingsCache::keep_logins(const InstanceKey& server, std::optional<mysql::LoginRules> rules) {
-  if (rules) {
-    auto& known = (*context_.logins)[server];
-    rules->clients.merge(known.clients);
-    rules->services.merge(known.services);
-    known = std::move(*rules);
-  }
+void SettingsCache::keep_logins(const InstanceKey& server, mysql::LoginRules rules) {
+  auto& known = (*context_.logins)[server];
+  rules.clients.merge(known.clients);
+  rules.services.merge(known.services);
+  known = std::move(rules);
 }
 
 void SettingsCache::forget(const InstanceKey& server) {

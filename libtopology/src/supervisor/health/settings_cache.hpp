@@ -30,7 +30,7 @@ class SettingsCache {
   // Those of the monitor, corrected by later readings of settings, which are logins too.
   [[nodiscard]] std::vector<RefusedLogin> refused_logins() const;
 
-  // Reads the servers whose settings are missing or too old. Returns whether there were any.
+  // Reads the servers whose settings are missing or older than `lifetime`. Returns whether there were any.
   [[nodiscard]] boost::asio::awaitable<bool> update(std::shared_ptr<const Topology> topology,
                                                     std::vector<InstanceKey> servers,
                                                     std::chrono::steady_clock::duration lifetime,
@@ -46,7 +46,7 @@ class SettingsCache {
   void forget_restarted_servers();
   [[nodiscard]] std::vector<InstanceKey> servers_to_read(const Topology& topology, std::vector<InstanceKey> servers,
                                                          std::chrono::steady_clock::duration lifetime) const;
-  void keep_logins(const InstanceKey& server, std::optional<mysql::LoginRules> rules);
+  void keep_logins(const InstanceKey& server, mysql::LoginRules rules);
 
   Context& context_;
   OnForget on_forget_;

@@ -1,6 +1,7 @@
 // Reads the binary logs of a member after its restart or an error of its applier, and when it has errant transactions.
 #include "supervisor/inspection/data_examinations.hpp"
 
+#include "core/error_numbers.hpp"
 #include "core/server_start.hpp"
 #include "engine/log_scan.hpp"
 #include "engine/restart_checks.hpp"
@@ -96,10 +97,15 @@ asio::awaitable<bool> has_used_skip_counter(mysql::ServerControl& server, mysql:
   co_return rows && !rows->empty();
 }
 
+// A note that exists stays with its cluster.
+MemberNote& find_or_file_note(MemberNotes& notes, const InstanceKey& server, const ClusterId& cluster) {
+  return notes.contains(server) ? notes.at(server) : file_note(notes, server, cluster);
+}
+
 // The source has refused its position.
 bool is_refused_by_source(const Node& replica) {
   const auto* const channel = replica.instance()->primary_channel();
-  return channel != nullptr && (channel->last_io_errno == 1236 || channel->last_io_errno == 13114);
+  return channel != nullptr && is_position_refusal(channel->last_io_errno);
 }
 
 }  // namespace
@@ -116,7 +122,7 @@ bool DataExaminations::follow_process(const Node& member, const Home& home, cons
   if (unflushed.has_value() != note.unflushed_process.has_value() ||
       (unflushed && (unflushed->risk != note.crash_risk || unflushed->setting != note.unflushed_setting ||
                      (note.unflushed_log.empty() && !server.self_coordinates.empty())))) {
-    auto& own = notes.contains(server.key) ? notes.at(server.key) : file_note(notes, server.key, home.first);
+    auto& own = find_or_file_note(notes, server.key, home.first);
     own.unflushed_process = unflushed ? std::optional(server.started) : std::nullopt;
     own.unflushed_log = unflushed ? server.self_coordinates.file : "";
     own.unflushed_setting = unflushed.value_or(Unflushed()).setting;
@@ -148,8 +154,7 @@ bool DataExaminations::follow_process(const Node& member, const Home& home, cons
 }
 
 void DataExaminations::mark(const InstanceKey& server, const Home& home, DataDoubt doubt) {
-  auto& notes = context_.keeper->notes();
-  auto& note = notes.contains(server) ? notes.at(server) : file_note(notes, server, home.first);
+  auto& note = find_or_file_note(context_.keeper->notes(), server, home.first);
   if (!note.doubt) {
     context_.log.warning({.instance = server.to_string()}, "the data of {} is in doubt: it {}", server, doubt.reason);
   }
@@ -162,9 +167,7 @@ void DataExaminations::follow_replica(const Node& replica, const Node& master, c
                                       const FleetView& view) {
   const auto& server = *replica.instance();
   auto& notes = context_.keeper->notes();
-  const auto own = [&]() -> MemberNote& {
-    return notes.contains(server.key) ? notes.at(server.key) : file_note(notes, server.key, home.first);
-  };
+  const auto own = [&]() -> MemberNote& { return find_or_file_note(notes, server.key, home.first); };
   if (may_omit(replica, view)) {
     const bool was_filtered = !own().filters.empty();
     if (auto doubt = follow_omissions(own(), replica, master, *view.topology)) {
@@ -460,9 +463,8 @@ DataExaminations::Task DataExaminations::store(InstanceKey server, std::optional
   if (doubt) {
     context_.log.warning({.instance = server.to_string()}, "the data of {} is in doubt: it {}", server, doubt->reason);
   }
-  const auto* const home = context_.keeper->record_of(server);
-  if (auto& notes = context_.keeper->notes(); home != nullptr && !notes.contains(server)) {
-    file_note(notes, server, home->first);
+  if (const auto* const home = context_.keeper->record_of(server)) {
+    find_or_file_note(context_.keeper->notes(), server, home->first);
   }
   const std::function<void(MemberNote&)> amendment = [&](MemberNote& note) {
     change(note);
