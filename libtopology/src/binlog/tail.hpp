@@ -81,4 +81,8 @@ class TailReader {
   bool is_in_transaction_ = false;
 };
 
+// Whether a server has logged this itself, at the first use of a MEMORY table after its start (MySQL Reference Manual,
+// "Replication and MEMORY Tables").
+[[nodiscard]] bool empties_memory_table(std::string_view statement);
+
 }  // namespace topology::binlog

@@ -10,7 +10,6 @@ target_sources(topology_supervisor PRIVATE
   deposed_rival.cpp
   destroyed_gtids.cpp
   drain_plan.cpp
-  errant_events.cpp
   failure_scope.cpp
   fleet_evidence.cpp
   holder_relay_logs.cpp

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "policy/errant_events.hpp"
+#include "recovery/errant_events.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::supervisor {
@@ -53,8 +53,8 @@ void LogContinuity::take_mariadb(const MariadbGtid& gtid) {
 }
 
 bool LogContinuity::take(const mysql::LogEvent& event) {
-  const auto gtid = gtid_of(event, flavour_);
-  if (const auto logged = before_ ? std::nullopt : logged_before(event, flavour_)) {
+  const auto gtid = recovery::gtid_of(event, flavour_);
+  if (const auto logged = before_ ? std::nullopt : recovery::logged_before(event, flavour_)) {
     begin_after(*logged);
   }
   if (!before_ || !gtid || gtid->empty()) {

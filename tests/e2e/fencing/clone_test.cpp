@@ -52,4 +52,24 @@ TEST_CASE("a replica is reconnected after a failed CLONE only if it still has it
              Contains("several undo files named same.ibu"));
 }
 
+TEST_CASE("a MySQL server that has emptied a MEMORY table after its restart still rejoins") {
+  e2e::WatchedCluster shop({.flavour = sandbox::Flavour::mysql, .servers = 2});
+  auto& master = shop.servers[0];
+  master.execute("CREATE TABLE app.sessions (id INT PRIMARY KEY) ENGINE = MEMORY");
+  master.execute("INSERT INTO app.sessions VALUES (1)");
+  REQUIRE(support::wait_until([&] { return sandbox::caught_up(shop.servers[1], master); }, e2e::patience));
+  shop.start();
+  REQUIRE(shop.shows({"status"}, 0, "asynchronous  yes"));
+  master.kill();
+  REQUIRE(shop.logs("has taken the place of"));
+  shop.servers.set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
+  shop.servers.start(0);
+  const auto before = master.query("SELECT @@gtid_executed").scalar();
+  CHECK(master.query("SELECT * FROM app.sessions").empty());
+  REQUIRE(master.query("SELECT @@gtid_executed").scalar() != before);
+  const auto rejoined = shop.node.client({"rejoin", master.endpoint()});
+  CAPTURE(rejoined.errors);
+  CHECK(rejoined.exit_status == 0);
+}
+
 }  // namespace

@@ -60,7 +60,6 @@ TEST_CASE("a MariaDB copy is complete, is refused, or leaves the old data and ch
   master.execute("GRANT EVENT ON *.* TO recovery");
   master.execute("CREATE TABLE app.heap (n INT) ENGINE = MEMORY");
   CHECK_THAT(pair.rebuild("--dry-run"), Contains("done"));  // its restart empties that table in any case
-  master.execute("DROP TABLE app.heap");
   const auto elsewhere = "DATA DIRECTORY = '" + (master.directory() / "disk").string() + "'";
   master.execute(without_log + "CREATE TABLE app.far (n INT) " + elsewhere);
   CHECK_THAT(pair.rebuild("--dry-run"), Contains("app/far.isl on the donor leads out"));

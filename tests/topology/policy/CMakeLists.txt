@@ -4,7 +4,6 @@ orchestrator_add_test(recovery_decisions_test LABELS unit SOURCES
   deposed_master_test.cpp
   deposed_rival_test.cpp
   durability_test.cpp
-  errant_events_test.cpp
   failure_scope_test.cpp
   holds_test.cpp
   interlocks_test.cpp

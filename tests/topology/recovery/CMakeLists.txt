@@ -6,6 +6,7 @@ orchestrator_add_test(recovery_choice_test LABELS unit DEPENDS topology::recover
   choice_property_test.cpp
   choice_veto_test.cpp
   data_mark_test.cpp
+  errant_events_test.cpp
   missed_commits_test.cpp
   write_term_test.cpp
   relocation_test.cpp

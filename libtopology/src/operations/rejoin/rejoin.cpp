@@ -16,6 +16,7 @@
 #include "operations/rejoin/export_command.hpp"
 #include "operations/rejoin/position_checks.hpp"
 #include "operations/rejoin/skipped_transactions.hpp"
+#include "recovery/errant_events.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/fence.hpp"
 
@@ -110,6 +111,25 @@ recovery::ExtraTransactions extra_of(Operation& operation, const Server& old_mas
   return extra;
 }
 
+// A restarted server logs that it has emptied a MEMORY table, so that is near the beginning of its last binary log.
+// Such a GTID does no harm on MySQL. On MariaDB, it would be taken for the position from which to replicate.
+boost::asio::awaitable<bool> has_only_harmless_extra(Server& server, const Server& master) {
+  constexpr std::size_t most_events = 1000;
+  if (server.state.version.is_mariadb()) {
+    co_return false;
+  }
+  const auto files = co_await server.ask(&ServerControl::read_binary_logs);
+  if (!files || files->empty()) {
+    co_return false;
+  }
+  const auto logged =
+      co_await server.ask(&ServerControl::read_log_events, mysql::LogRange{{files->back(), 4}, "", most_events});
+  recovery::ErrantEvents events(Flavour::mysql, server.state.executed.subtracted(master.state.executed), {}, {});
+  for (std::size_t at = 0; logged && at < logged->size() && events.take((*logged)[at]); ++at) {
+  }
+  co_return logged && logged->size() < most_events&& events.has_seen_all() && !events.has_changed_data();
+}
+
 bool has_running_channel(const ServerState& server, const std::string& name) {
   const auto* const channel = server.channel(name);
   return channel != nullptr && (is_started(channel->io_thread) || is_started(channel->sql_thread));
@@ -199,7 +219,10 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
     co_return std::move(*obstacle);
   }
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
-  const auto extra = extra_of(operation, old_master, new_master);
+  auto extra = extra_of(operation, old_master, new_master);
+  if (!extra.empty() && co_await has_only_harmless_extra(old_master, new_master)) {
+    extra = {};
+  }
   operation.report.extra_transactions = extra.count;
   if (present != nullptr && present->is_replicating()) {
     if (!extra.empty()) {
@@ -247,14 +270,15 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
   // A restart or a failover may have turned the master's semi-sync off. It returns only with a replica.
   const auto known = operation.options.recall(master.key());
   const auto term = term_of(operation, master);
-  const bool acknowledges = term && term->needs_proof
-                                ? term->holders.replicas.size() <= std::max(1U, term->holders.wait_count) ||
-                                      server.state.semi_sync.replica_enabled
-                                : ((known.rules.manages_semi_sync || is_standby(operation, master)) &&
-                                   server.state.semi_sync.replica_enabled) ||
-                                      (sibling != nullptr ? sibling->state.semi_sync.replica_enabled
-                                                          : master.state.semi_sync.master_enabled ||
-                                                                (master.state.read_only && known.semi_sync));
+  const bool acknowledges =
+      term && term->needs_proof
+          ? term->holders.replicas.size() <= std::max(1U, term->holders.wait_count) ||
+                server.state.semi_sync.replica_enabled
+          : ((known.rules.manages_semi_sync || is_standby(operation, master) || sibling == nullptr) &&
+             server.state.semi_sync.replica_enabled) ||
+                (sibling != nullptr
+                     ? sibling->state.semi_sync.replica_enabled
+                     : master.state.semi_sync.master_enabled || (master.state.read_only && known.semi_sync));
   co_return Attachment{std::move(change), acknowledges};
 }
 

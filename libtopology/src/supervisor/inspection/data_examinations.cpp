@@ -7,11 +7,11 @@
 #include "engine/restart_checks.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/data_doubts.hpp"
-#include "policy/errant_events.hpp"
 #include "policy/log_continuity.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
+#include "recovery/errant_events.hpp"
 #include "recovery/transactions.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -22,6 +22,7 @@ namespace asio = boost::asio;
 using namespace std::chrono_literals;
 using operations::Clock;
 using recovery::DataDoubt;
+using recovery::ErrantEvents;
 
 namespace {
 

@@ -1,5 +1,5 @@
 // Which errant transactions change rows, by the events that SHOW BINLOG EVENTS prints.
-#include "policy/errant_events.hpp"
+#include "recovery/errant_events.hpp"
 
 #include "catch.hpp"
 
@@ -8,7 +8,7 @@ namespace {
 using topology::Flavour;
 using topology::TransactionSet;
 using topology::mysql::LogEvent;
-using topology::supervisor::ErrantEvents;
+using topology::recovery::ErrantEvents;
 
 // Server 2 has written 0-2-7 and 0-2-9. Up to 0-2-5, it was the master.
 ErrantEvents examination() {

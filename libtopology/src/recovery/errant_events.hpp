@@ -11,7 +11,7 @@
 #include "topology/server_version.hpp"
 #include "topology/transaction_set.hpp"
 
-namespace topology::supervisor {
+namespace topology::recovery {
 
 // The GTID of an event that begins a transaction, which is empty for an anonymous one; nothing for any other event.
 [[nodiscard]] std::optional<TransactionSet> gtid_of(const mysql::LogEvent& event, Flavour flavour);
@@ -55,4 +55,4 @@ class ErrantEvents {
   std::uint64_t position_ = 0;
 };
 
-}  // namespace topology::supervisor
+}  // namespace topology::recovery
