@@ -116,7 +116,14 @@ std::optional<ReadinessPoint> judge_master_data(const Node& master, const FleetV
   ReadinessPoint point{ReadinessPoint::Severity::weakens, lost_history, master.key(), "it " + doubt->reason};
   if (doubt->is_from_restart() && master.instance()->read_only &&
       !view.record_of(view.topology->cluster_of(master).id).is_standby()) {
-    return with_action(std::move(point), {"force-master-failover", master.key()});
+    const auto is_in_doubt = [&](NodeIndex replica) {
+      return view.note_on(view.topology->node(replica).key()).doubt.has_value();
+    };
+    const bool trusts_none = !master.replicas.empty() && std::ranges::all_of(master.replicas, is_in_doubt);
+    point.remedy = trusts_none ? "every replica is in doubt too; to promote one all the same, run: " : "";
+    return with_action(
+        std::move(point),
+        {.operation = "force-master-failover", .instance = master.key(), .accept_data_loss = trusts_none});
   }
   point.kind = data_in_doubt;
   point.remedy = "compare its data with that of the other members; if it is right, run: ";

@@ -182,7 +182,8 @@ class MemberAssessment {
   [[nodiscard]] Judged judge_doubt(const Node& node, std::string problem) const {
     const auto& stored = view_.note_on(node.key()).doubt;
     const auto accept = mention({"accept-data", node.key()});
-    if (!stored) {
+    const auto is_refused = [](const ReplicationChannel& each) { return is_position_refusal(each.last_io_errno); };
+    if (!stored || std::ranges::any_of(node.instance()->channels, is_refused)) {
       return {State::diverged, std::move(problem)};
     }
     if (node.cluster == master_.cluster) {
