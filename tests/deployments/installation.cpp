@@ -183,6 +183,8 @@ class Installer {
         needs_restart_ = true;
       } else {
         server->systemctl("restart");
+        if (!within(60s, [&] { return server->replicates(); }))
+          throw std::runtime_error("a restarted replica does not replicate");
       }
     }
     auto output = demand(place, command + " --apply");

@@ -122,7 +122,7 @@ class Attendance {
 
   void take(const Site& site, const Step& step, const Problem& problem) {
     const auto id = step.id();
-    if (step.text.contains("accept-data")) {
+    if (step.text.contains(" accept-data ")) {
       if (!scene_.judge.has_equal_tables(deployment_.server(problem.server))) {
         failed_.insert(id);
         return;
