@@ -144,6 +144,9 @@ asio::awaitable<Result<StatementResults>> exchange_with(std::shared_ptr<Link> li
   for (const auto& table : session->results) answer.results.push_back(simulation::to_result_set(table));
   if (const auto number = session->error; number != 0) {
     answer.failure = StatementError{link_error(classify_statement_error(number), session->server, number), number};
+    if (number == simulation::not_simulated_error) {
+      answer.failure->error.context += ": the simulated servers do not know this statement (error 1235)";
+    }
   }
   co_return answer;
 }

@@ -52,7 +52,7 @@ BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
                        interrupted, limits_timeout, master_address, departed, restoration, source, undeclared_sources,
-                       is_closed_by_hand, log_starts, stream, second_writers, starts, guests))
+                       is_closed_by_hand, log_starts, stream, second_writers, starts, guests, is_fed_by_own_standby))
 
 namespace {
 

@@ -124,6 +124,7 @@ struct ClusterRecord {
   std::vector<InstanceKey> second_writers{};  // by --allow second-writer, until they are read-only again
   std::vector<MemberStart> starts{};
   std::vector<Guest> guests{};
+  bool is_fed_by_own_standby = false;  // it is a standby too, so no site takes writes
 
   [[nodiscard]] bool is_standby() const noexcept { return source && source->is_standby; }
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }

@@ -321,6 +321,13 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
   readiness.source = source ? std::optional(SourceStatus{source->server, source->is_standby, lag}) : std::nullopt;
   readiness.guests = guests_of(record, view);
   if (record.is_standby()) {
+    if (record.is_fed_by_own_standby) {
+      auto& point = points.emplace_back(
+          Severity::weakens, Kind::other_site, master.key(),
+          format("no site takes writes, because its source {} is a standby of this cluster", source->server));
+      point.action = conditional({.operation = "promote", .cluster = cluster.alias});
+      point.remedy = "at the site that is to take them, run: " + client_command(*point.action);
+    }
     points.push_back({Severity::note, Kind::standby, master.key(),
                       format("the cluster is a read-only standby of {}{}", source->server,
                              lag ? format(", and is {} s behind", lag->count()) : "")});
@@ -398,7 +405,7 @@ ClusterRecord with_source(ClusterRecord record, std::optional<OutsideSource> sou
   }
   std::erase_if(others, [&](const UndeclaredSource& each) { return source && each.server == source->server; });
   record.source = std::move(source);
-  record.is_closed_by_hand = false;
+  record.is_closed_by_hand = record.is_fed_by_own_standby = false;
   if (record.is_standby()) {
     std::ranges::move(std::exchange(record.events, {}), std::back_inserter(record.missing_events));
     return declared(std::move(record), {});

@@ -69,6 +69,16 @@ inline void forget_history(DatabaseCluster& servers) {
   for (std::size_t number = 1; number < servers.size(); ++number) servers[number].execute("START REPLICA");
 }
 
+// Makes the servers look as if they were loaded from one backup, which has one GTID.
+inline void begin_with_shared_history(DatabaseCluster& servers) {
+  forget_history(servers);
+  auto session = servers[0].connect(sandbox::root_account());
+  session.execute(is_mysql(servers[0]) ? "SET gtid_next = 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1'"
+                                       : "SET server_id = 999, gtid_seq_no = 1");
+  session.execute("CREATE DATABASE IF NOT EXISTS app");
+  if (!is_mysql(servers[0])) session.execute("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos");
+}
+
 // A node's client, for servers of any number of clusters.
 struct Operator {
   // Repeats the command until it has this exit status and prints this text, on either stream.

@@ -47,8 +47,12 @@ TEST_CASE("A cluster that has always been a standby has a list of replicas, and 
   shop.start({{"ConsulAddress", e2e::quoted(consul.address())},
               {"KVClusterReplicasPrefix", e2e::quoted("mysql/replicas")},
               {"HealthyReplicaAddAfterSeconds", "0"}});
-  REQUIRE(
-      operator_of(shop.node).gets({"set-source", "shop", legacy[0].endpoint(), "--standby"}, 0, "read-only standby"));
+
+  CHECK(operator_of(shop.node).gets({"set-source", "shop", legacy[0].endpoint(), "--standby", "--dry-run"}, 0,
+                                    "has no copy of the data"));
+  begin_with_shared_history(legacy);
+  begin_with_shared_history(shop.servers);
+  REQUIRE(operator_of(shop.node).gets({"set-source", "shop", legacy[0].endpoint(), "--standby"}, 0, "replicates from"));
   CHECK(support::wait_until([&] { return value_of(consul, "mysql/replicas/shop") == shop.servers[1].endpoint(); },
                             patience));
   CHECK(value_of(consul, "mysql/master/shop").empty());

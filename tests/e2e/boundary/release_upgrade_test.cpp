@@ -140,7 +140,7 @@ TEST_CASE("A standby fails over at each step of its upgrade, and then takes over
   for (auto* const site : {&east, &west}) {
     for (const std::size_t replica : {1U, 2U})
       REQUIRE(support::wait_until([&] { return sandbox::caught_up((*site)[replica], (*site)[0]); }, patience));
-    forget_history(*site);
+    begin_with_shared_history(*site);
     site->set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
   }
   UpgradedGroup east_group(east, site_settings(east, west));

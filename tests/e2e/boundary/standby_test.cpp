@@ -56,7 +56,7 @@ struct Site {
       REQUIRE(support::wait_until(
           [&] { return servers[number].query(logged).scalar() == servers[0].query(logged).scalar(); }, patience));
     }
-    forget_history(servers);
+    begin_with_shared_history(servers);
     servers.set_role_at_start(0, e2e::DatabaseCluster::Role::replica);
   }
 
@@ -206,6 +206,8 @@ void check_two_sites(sandbox::Flavour flavour) {
   REQUIRE(client.makes_progress(5, patience));
   REQUIRE(follows(east.servers[2], west.servers[0]));
   REQUIRE(west.dba.gets(sites.command("Build a standby", 0), 0, "read-only standby"));
+  REQUIRE(west.dba.sees({"status"}, 2, "no site takes writes"));
+  REQUIRE(east.dba.sees({"status"}, 2, "orchestrator-client promote east"));
   REQUIRE(east.dba.gets({"promote", "east"}, 0, "takes writes"));
   check_changed(west, east);
   sites.check_no_row_is_lost();

@@ -16,8 +16,7 @@ Reply execute_first(World& world, Session& session) try {
   return execute(world, session, session.statements.front());
 } catch (const NotSimulated&) {
   if (!world.options.rejects_unknown) throw;
-  constexpr unsigned not_supported_yet = 1235;
-  return {.error = not_supported_yet};
+  return {.error = not_simulated_error};
 }
 
 }  // namespace
@@ -32,6 +31,11 @@ World::World(const WorldOptions& given) : options(given), servers(given.servers)
     if (heads_west) servers[host].channel->is_outside = true;
     boot(host);
     servers[host].process->started = -1h;
+    if (options.is_standby) {  // it was loaded from a backup of its source
+      const Transaction loaded{.origin = servers.size() - 1, .sequence = 1, .kind = Transaction::Kind::empty};
+      commit(host, loaded, WaitingCommit::Owner::server);
+      servers[host].slave_position = is_source(host) ? Transaction() : loaded;
+    }
     if (host > 0) receive(host);
   }
   auto& master = servers.front().process->settings;

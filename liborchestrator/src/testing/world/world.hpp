@@ -18,6 +18,8 @@ class NotSimulated : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+inline constexpr unsigned not_simulated_error = 1235;  // ER_NOT_SUPPORTED_YET
+
 struct WorldOptions {
   Vendor vendor = Vendor::mysql;
   std::size_t servers = 3;

@@ -2,6 +2,7 @@
 #include "operations/sites/other_site.hpp"
 
 #include "core/outside_channels.hpp"
+#include "operations/prediction.hpp"
 
 namespace topology::operations {
 
@@ -110,6 +111,15 @@ asio::awaitable<Result<OtherSite>> read_other_site(const Operation& operation, c
     site.path.push_back(std::move(*server));
   }
   co_return site;
+}
+
+asio::awaitable<bool> is_fed_by_own_standby(InstanceKey master, InstanceKey source,
+                                            std::shared_ptr<const Topology> topology, Options options) {
+  Operation operation(co_await asio::this_coro::executor, {"promote", master}, std::move(topology), std::move(options),
+                      Ports());
+  const auto own = co_await read_own_site(operation, operation.server(master));
+  const auto other = co_await read_other_site(operation, own, std::move(source));
+  co_return other && other->reverse_channel;
 }
 
 asio::awaitable<std::vector<InstanceKey>> list_site(const Operation& operation, const OwnSite& own,

@@ -300,7 +300,13 @@ std::string find_defect(const Server& master, const OtherSite& other) {
   if (const auto missing = purged_too_early(master, source); !missing.empty()) {
     return format("lacks {}, which {} has purged", recovery::brief(missing), source.key());
   }
-  return replicates_from(master, source) ? "" : describe_extra(master, other);
+  if (replicates_from(master, source)) {
+    return "";
+  }
+  // The source may have had data before it had GTIDs.
+  return transactions_of(master).empty() && !other.reverse_channel
+             ? format("has no copy of the data of {}", source.key())
+             : describe_extra(master, other);
 }
 
 bool has_transactions_of(const SiteServer& server, const ServerState& master) {

@@ -155,6 +155,15 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
   if (record.source && record.last_writer() == master->key() && view.now >= next_reading_[cluster.id]) {
     next_reading_[cluster.id] = view.now + context_.policy.analysis.view.poll_interval;
     context_.tasks.spawn("reading a channel's options", follow_channel_options(context_, cluster.id, master->key()));
+    // While transactions arrive, some site takes writes.
+    const auto* const channel = started_named_channel(*master->instance());
+    const auto position =
+        channel != nullptr && channel->is_replicating() ? channel->read_coordinates : BinlogCoordinates();
+    const bool is_idle = std::exchange(source_positions_[cluster.id], position) == position && !position.empty();
+    record.is_fed_by_own_standby = record.is_fed_by_own_standby && is_idle;
+    if (is_idle && record.is_standby()) {
+      context_.tasks.spawn("reading the source's site", follow_source_site(context_, cluster.id, master->key()));
+    }
   }
 }
 

@@ -45,8 +45,9 @@ class RecordUpdates {
   std::shared_ptr<DataExaminations> examinations_ = std::make_shared<DataExaminations>(context_);
   RecordKeeper& keeper_ = *context_.keeper;
   ClusterRecords& records_ = keeper_.records();
-  std::map<ClusterId, SystemTime> next_search_;   // for a former primary
-  std::map<ClusterId, SystemTime> next_reading_;  // of the options of an outside channel
+  std::map<ClusterId, SystemTime> next_search_;              // for a former primary
+  std::map<ClusterId, SystemTime> next_reading_;             // of the options of an outside channel
+  std::map<ClusterId, BinlogCoordinates> source_positions_;  // at the previous reading
   std::shared_ptr<const Topology> checked_topology_ = std::make_shared<const Topology>();
   std::chrono::steady_clock::time_point next_purge_ = std::chrono::steady_clock::now() + std::chrono::hours(1);
 };
