@@ -6,6 +6,7 @@
 #include <array>
 #include <iostream>
 #include <orchestrator/client.hpp>
+#include <random>
 
 static bool patch(char* program, topology::InstanceKey server) {
   auto port = std::to_string(server.port);
@@ -25,11 +26,17 @@ int main(int argc, char** argv) try {
 
   auto servers = blocking(group->health(argv[2])).value().at(0).members;  // the master is first
   std::ranges::reverse(servers);
+  // With an id, each call is completed even if the leader is lost meanwhile.
+  auto with_id = [run = std::to_string(std::random_device()()), calls = 0]() mutable {
+    orchestrator::DrainOptions options;
+    options.id = "patch-" + run + "-" + std::to_string(++calls);
+    return options;
+  };
   for (const auto& server : servers) {
     const auto name = server.key.to_string();
-    blocking(group->drain({server.key})).value();  // refused if the cluster cannot do without it
+    blocking(group->drain({server.key}, with_id())).value();  // refused if the cluster cannot do without it
     if (!patch(argv[3], server.key)) throw std::runtime_error("the patch failed; " + name + " stays drained");
-    blocking(group->undrain({server.key})).value();  // waits until it has started and caught up
+    blocking(group->undrain({server.key}, with_id())).value();  // waits until it has started and caught up
     std::cout << name << " is patched" << std::endl;
   }
 } catch (const std::exception& error) {

@@ -103,6 +103,7 @@ class World {
     // These change with each event.
     std::erase_if(state["number"], [](const std::string& row) { return contains(row, "name=latest_id.event,"); });
     state.erase("cluster_master");
+    state.erase("cluster_member");
     return state;
   }
   // Comes back when everything is recorded, not only seen.

@@ -38,8 +38,8 @@ sandbox::Topology one_server() {
 // What nobody changes while servers are replaced: all but what the operator, the leader and the nodes write.
 // The group is founded in version 2, which has no operations.
 KeptState untouched(KeptState state) {
-  for (const char* table : {"instance", "cluster", "cluster_master", "audit", "number", "group_node", "topology_event",
-                            "event", "operation"}) {
+  for (const char* table : {"instance", "cluster", "cluster_master", "cluster_member", "audit", "number", "group_node",
+                            "topology_event", "event", "operation"}) {
     state.erase(table);
   }
   auto& tags = state["tag"];

@@ -52,6 +52,7 @@ struct ClientOptions {
 };
 
 // Remembers the leader, and keeps its connections for calls that only read. The destructor waits for calls in progress.
+// In a forked child, every call fails.
 class Client final : public Control {
  public:
   // Does not connect yet. Errors: invalid_argument, also for a TLS file that cannot be used.

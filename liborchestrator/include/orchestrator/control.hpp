@@ -50,12 +50,13 @@ struct ProtectOptions {
 // Cancellation: Asio's terminal cancellation ends a call at once, with outcome_unknown if it changes something and
 // unavailable otherwise. The leader finishes what it has begun; abort() stops an operation.
 //
-// Ids: an operation or a drain may be given an id of up to 100 letters, digits and "._:-". A call with an id that is in
-// use does nothing, and returns the result of the first call, waiting for it if necessary. It can therefore be repeated
-// after any error. It is an invalid_argument if its arguments differ.
+// Ids: an operation or a drain may be given an id of up to 100 letters, digits and "._:-". It then continues without
+// its caller. A call with that id returns its result, waiting for it if necessary, or runs it if it was refused or is
+// an interrupted drain. It can therefore be repeated after any error, and a Client does so by itself when the leader
+// is lost. It is an invalid_argument if its arguments differ.
 //
 // Errors of every call: invalid_argument, access_denied, and unavailable after up to 5 s without a leader. Of every
-// call that changes something: outcome_unknown; such a request is never sent twice. Further errors are listed below.
+// call that changes something: outcome_unknown; without an id it is never sent twice. Further errors are listed below.
 class Control {
  public:
   template <class T>
@@ -98,9 +99,9 @@ class Control {
   Pending<Changes> watch(std::string_view cursor, std::chrono::milliseconds timeout);
   // The events of one cluster or of all since the revision. Returns as soon as there is one, or without any after the
   // timeout. An empty revision returns the present one at once. The group stores the events, so a revision stays valid
-  // after an election. It occupies one of ClientOptions::concurrent_calls.
-  // Errors: not_found, also if the revision is more than 100,000 events old or precedes a restore; read the state again
-  // then. refused until all nodes are of release 0.8.
+  // after an election. Like watch(), it waits for a leader until its timeout, and occupies one of
+  // ClientOptions::concurrent_calls. Errors: not_found, also if the revision is more than 100,000 events old or
+  // precedes a restore; read the state again then. refused until all nodes are of release 0.8.
   Pending<Events> events(std::string_view revision, std::chrono::milliseconds timeout, std::string_view cluster = {});
 
   // There is a Report only if the operation took effect; Report::errors and Report::replicas list the parts that
@@ -261,6 +262,23 @@ class Control {
   Pending<topology::operations::Report> act(const topology::Action& action, ActionMode mode);
   // Takes the request to the leader. Must not block, unless every caller uses blocking().
   virtual void send(std::shared_ptr<client::Exchange> exchange) = 0;
+};
+
+// Follows the masters and members of one cluster, or of all. The Control outlives it; one call at a time.
+class Subscription {
+ public:
+  explicit Subscription(Control& control, std::string cluster = {}) : control_(control), cluster_(std::move(cluster)) {}
+
+  // The first result is the present state, with Events::replaces_state. So is the first one after a gap, as after a
+  // restore. Otherwise it is Control::events(). After an error, call it again.
+  // Errors: unavailable if there was no leader until the timeout; not_found; refused until all nodes are of release
+  // 0.9.
+  Control::Pending<Events> next(std::chrono::milliseconds timeout);
+
+ private:
+  Control& control_;
+  std::string cluster_;
+  std::string revision_;
 };
 
 // Runs a call to its end on this thread, for a program without an event loop: blocking(control.topology()).

@@ -9,6 +9,7 @@
 
 #include "orchestrator/operation_types.hpp"
 #include "topology/instance_key.hpp"
+#include "topology/supervisor/members.hpp"
 
 namespace orchestrator {
 
@@ -18,14 +19,21 @@ struct MasterChanged {
   std::optional<topology::InstanceKey> previous{};  // nothing for the first master of a cluster
 };
 
-// One of these members differs from the server's previous event. A state that lasts less than a probe is not seen.
+// One of these members differs from the server's previous event. They are what `status` shows, about once a second,
+// except while the master is being replaced. The event of a drain precedes its OperationEnded.
 struct MemberChanged {
+  using Role = topology::supervisor::MemberStatus::Role;
+  using State = topology::supervisor::MemberStatus::State;
+
   topology::InstanceKey server{};
-  bool is_member = false;  // false if it has left the cluster, as an old master does, or has been forgotten
+  bool is_member = false;  // false if it has been forgotten, or has joined another cluster; the rest is then empty
   std::optional<topology::InstanceKey> source{};
   bool is_reachable = false;
   bool is_read_only = false;
   bool is_replicating = false;
+  // These two are filled in once all nodes are of release 0.9. A replica can serve reads in the state `ok`.
+  Role role = Role::none;
+  State state = State::unknown;
 };
 
 // Also of a switchover, which has a record among the recoveries. Control::recovery() has the verdict.
@@ -36,7 +44,7 @@ struct RecoveryEnded {
   bool is_successful = false;
 };
 
-// Control::operation() has the report. An operation that has ended as unknown may end once more, with its real state.
+// Control::operation() has the report. One that was refused or is unknown ends once more if its request is repeated.
 struct OperationEnded {
   std::string id{};
   topology::InstanceKey instance{};
@@ -54,6 +62,8 @@ struct Event {
 struct Events {
   std::vector<Event> events{};  // the oldest first
   std::string revision{};       // for the next call
+  // Of a Subscription: the events describe every member and master, so discard what you know.
+  bool replaces_state = false;
 };
 
 }  // namespace orchestrator

@@ -20,7 +20,7 @@ enum class OperationState {
   refused,  // nothing was changed, and its id may be used again
   failed,
   aborted,
-  unknown,  // it was interrupted, and may have taken effect; so is a state that only a later release knows
+  unknown,  // an election has interrupted a drain, which a repetition continues; also a state of a later release
 };
 BOOST_DESCRIBE_ENUM(OperationState, running, done, refused, failed, aborted, unknown)
 

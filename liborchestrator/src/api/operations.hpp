@@ -18,6 +18,10 @@ class Operations {
  public:
   virtual ~Operations() = default;
 
+  [[nodiscard]] virtual bool leads() const = 0;
+  // Whether a hook of this recovery, whose command ends with "&", is running on this node.
+  [[nodiscard]] virtual bool has_background_hook(const std::string& recovery_uid) const = 0;
+
   // See topology::Supervisor::run(). Errors: this node does not lead.
   virtual boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, RunMode mode) = 0;

@@ -45,7 +45,7 @@ void write_recorded_analysis(JsonWriter& out, const Record& record, topology::Sy
 }
 
 bool is_active(const state::Recovery& recovery, const RecoveryView& view) {
-  return recovery.is_running() ||
+  return recovery.is_running() || view.with_hooks.contains(recovery.uid) ||
          (recovery.successful && !recovery.acknowledgement.given && recovery.ended_at + view.block > view.now);
 }
 
@@ -89,6 +89,7 @@ void write_recovery(JsonWriter& out, const state::Recovery& recovery, const Reco
   out.key("LastDetectionId").number(recovery.detection_id);
   out.key("RelatedRecoveryId").number(recovery.related_recovery_id);
   out.key("Type").text(recovery.type).key("RecoveryType").text(recovery.recovery_type);
+  out.key("PostProcessingPending").boolean(recovery.is_running() || view.with_hooks.contains(recovery.uid));
   if (recovery.certificate.starts_with('{')) {
     out.key("Certificate").raw(topology::recovery::certificate_json_at(recovery.certificate, view.now));
   }

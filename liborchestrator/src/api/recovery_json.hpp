@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ struct RecoveryView {
   topology::SystemTime now{};
   std::chrono::seconds block{3600};                      // RecoveryPeriodBlockSeconds
   enum class Times { sql, rfc3339 } times = Times::sql;  // the Go program writes the latter with SQLite
+  std::set<std::string> with_hooks{};                    // the UIDs of ended recoveries whose hooks still run
 };
 
 // TopologyRecovery. The analysis is what was recorded with the recovery, when that is the JSON of a finding; else as

@@ -1,6 +1,10 @@
 // Makes and performs the requests of Control.
 #pragma once
 
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <boost/json/serialize.hpp>
 #include <chrono>
 #include <type_traits>
@@ -40,17 +44,37 @@ class Countdown {
  public:
   explicit Countdown(std::chrono::milliseconds timeout) : timeout_(timeout), left_(std::max(timeout, {})) {}
 
-  [[nodiscard]] std::string parameter() const { return "wait=" + std::to_string(left_.count()); }
+  // The path ends with its last parameter. While the group has no leader, it asks again until the time is up.
+  template <class T>
+  Control::Pending<T> poll(Control& control, std::string path) {
+    namespace asio = boost::asio;
+    for (asio::steady_timer pause(co_await asio::this_coro::executor);;) {
+      auto found = co_await perform<T>(control, ControlRequest{.path = path + "&wait=" + std::to_string(left_.count()),
+                                                               .form = ControlRequest::Form::object,
+                                                               .is_long_poll = true});
+      const bool is_canceled =
+          (co_await asio::this_coro::cancellation_state).cancelled() != asio::cancellation_type::none;
+      if (found || !found.error().is_retryable() || is_canceled || !has_time(retry_pause)) co_return found;
+      pause.expires_after(retry_pause);
+      if (const auto [canceled] = co_await pause.async_wait(asio::as_tuple(asio::use_awaitable)); canceled) {
+        co_return found;
+      }
+    }
+  }
 
   // After an answer without news; false when the time is up. The leader's wait counts even if it took less time here,
   // as in a simulated cluster.
-  [[nodiscard]] bool goes_on() {
+  [[nodiscard]] bool goes_on() { return has_time(longest_wait); }
+
+ private:
+  static constexpr std::chrono::milliseconds retry_pause{250};
+
+  bool has_time(std::chrono::milliseconds used) {
     const auto elapsed = std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - start_);
-    left_ = std::min(left_ - longest_wait, timeout_ - elapsed);
+    left_ = std::min(left_ - used, timeout_ - elapsed);
     return left_.count() > 0;
   }
 
- private:
   std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::chrono::milliseconds timeout_;
   std::chrono::milliseconds left_;

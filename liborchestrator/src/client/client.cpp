@@ -1,6 +1,8 @@
 // Runs the blocking transport on a pool of threads.
 #include "orchestrator/client.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -11,6 +13,7 @@
 #include "client/leader.hpp"
 #include "client/results.hpp"
 #include "orchestrator/detail/text.hpp"
+#include "shared/long_poll.hpp"
 
 namespace orchestrator {
 namespace {
@@ -47,7 +50,7 @@ struct Client::Impl {
     const std::chrono::milliseconds timeout = request.is_rebuild && has_default ? default_rebuild_timeout
                                               : request.takes_long              ? options.operation_timeout
                                                                                 : options.timeout;
-    return options.deadline.value_or(Clock::now() + timeout);
+    return options.deadline.value_or(Clock::now() + timeout + (request.is_long_poll ? longest_wait : timeout.zero()));
   }
 
   // Sets the call's outcome, and returns the node that it is from.
@@ -66,7 +69,8 @@ struct Client::Impl {
       return leader ? display(*leader) : "";
     }
     auto asked = ask_leader(http, endpoints, search, [&](const client::Endpoint& leader) {
-      return client::HttpRequest{leader, request.path_below_api(), request.body, call.stop, !request.changes};
+      return client::HttpRequest{leader,    request.path_below_api(), request.body,
+                                 call.stop, !request.changes,         request.has_id};
     });
     call.outcome = asked ? std::move(asked->outcome) : client::HttpFailure{asked.error().message};
     return asked ? display(asked->leader) : "";
@@ -83,6 +87,7 @@ struct Client::Impl {
     }
   }
 
+  const pid_t process = ::getpid();
   ClientOptions options;
   std::vector<client::Endpoint> endpoints;
   client::HttpClient http;
@@ -138,7 +143,12 @@ ControlResult<std::unique_ptr<Client>> Client::create(const ClientOptions& optio
 
 Client::Client(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
+// A forked child has none of the threads, so it must not wait for them.
 Client::~Client() {
+  if (impl_->process != ::getpid()) {
+    std::ignore = impl_.release();
+    return;
+  }
   impl_->threads.join();
 }
 
@@ -154,6 +164,10 @@ Control::Pending<client::HttpAnswer> Client::get(std::string_view route) {
 }
 
 void Client::send(std::shared_ptr<client::Exchange> exchange) {
+  if (impl_->process != ::getpid()) {
+    exchange->outcome = client::HttpFailure{"this Client was created before fork(); create another one in the child"};
+    return;
+  }
   const auto deadline = impl_->deadline_of(exchange->request);
   boost::asio::post(impl_->threads,
                     [&impl = *impl_, exchange = std::move(exchange), deadline] { impl.perform(*exchange, deadline); });

@@ -61,7 +61,11 @@ ControlRequest long_action(std::string path, json::object body, const Options& o
     if (!options.id.empty()) body["id"] = options.id;
     if (!options.expected_topology.empty()) body["expectedTopology"] = options.expected_topology;
   }
-  return {.path = std::move(path), .body = json::serialize(body), .changes = !is_dry_run, .takes_long = true};
+  return {.path = std::move(path),
+          .body = json::serialize(body),
+          .changes = !is_dry_run,
+          .takes_long = true,
+          .has_id = body.contains("id")};
 }
 
 std::string key_list(const std::vector<InstanceKey>& servers) {

@@ -23,6 +23,8 @@ struct ControlRequest {
   Form form = Form::list;
   bool needs_leader = true;
   bool is_rebuild = false;
+  bool has_id = false;
+  bool is_long_poll = false;
 
   [[nodiscard]] std::string path_below_api() const { return api == Api::v3 ? "v3/" + path : path; }
 };

@@ -16,10 +16,7 @@ ControlRequest member_action(std::string_view address, const char* name) {
 
 Control::Pending<Changes> await_changes(Control& control, std::string cursor, std::chrono::milliseconds timeout) {
   for (Countdown countdown(timeout);;) {
-    auto request = reading("changes?cursor=" + percent_encode(cursor) + "&" + countdown.parameter());
-    request.form = ControlRequest::Form::object;
-    request.takes_long = true;
-    auto changes = co_await perform<Changes>(control, request);
+    auto changes = co_await countdown.poll<Changes>(control, "changes?cursor=" + percent_encode(cursor));
     if (!changes || !changes->topics.empty() || !countdown.goes_on()) co_return changes;
   }
 }

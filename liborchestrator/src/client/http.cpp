@@ -4,11 +4,16 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <exception>
 #include <mutex>
+#include <span>
 #include <thread>
 
 #include "net/http_connection.hpp"
@@ -27,6 +32,8 @@ constexpr std::size_t longest_answer = std::uint64_t{256} << 20U;  // all-instan
 constexpr std::array retry_pauses{std::chrono::milliseconds(100), std::chrono::milliseconds(200),
                                   std::chrono::milliseconds(500), std::chrono::milliseconds(1000)};
 constexpr std::chrono::seconds longest_rest{20};  // a node closes an idle connection after a minute
+constexpr std::chrono::seconds liveness_interval{2};
+constexpr std::chrono::seconds longest_silence{8};  // of a node's host, which acknowledges keepalive probes
 
 struct Attempt {
   net::HttpServer server;
@@ -161,6 +168,28 @@ asio::awaitable<void> exchange(Attempt& attempt, Connection& idle, net::Deadline
   }
 }
 
+// The status of the answer; 0 if there is none in time.
+asio::awaitable<int> status_of(Attempt check) {
+  Connection unused;
+  const auto deadline = HttpClient::Clock::now() + liveness_interval;
+  co_await exchange(check, unused, deadline, deadline);
+  const auto* const answer = std::get_if<HttpAnswer>(&check.outcome);
+  co_return answer == nullptr ? 0 : answer->status;
+}
+
+// The host of a frozen process keeps its connections open, so the node is asked. The first check is that of the node.
+asio::awaitable<void> await_replacement(std::function<std::vector<Attempt>()> leader_checks) {
+  for (asio::steady_timer timer(co_await asio::this_coro::executor);;) {
+    timer.expires_after(liveness_interval);
+    co_await timer.async_wait(asio::use_awaitable);
+    const auto checks = leader_checks();
+    if (co_await status_of(checks.front()) != 0) continue;
+    for (const auto& other : std::span(checks).subspan(1)) {
+      if (co_await status_of(other) == 200) co_return;
+    }
+  }
+}
+
 std::string message_of(const std::exception_ptr& problem) {
   try {
     std::rethrow_exception(problem);
@@ -211,26 +240,46 @@ struct HttpClient::State {
     return tls;
   }
 
+  Attempt attempt_of(const HttpRequest& request) {
+    const Endpoint& endpoint = request.endpoint;
+    net::HttpServer server{.address = {endpoint.host, endpoint.port}, .check = check, .socket_path = socket_path};
+    server.vanished_after = longest_silence;
+    if (endpoint.scheme == Scheme::https) server.tls = tls_context();
+    return {std::move(server), make_message(request, credentials)};
+  }
+
+  std::vector<Attempt> leader_checks(const HttpRequest& request) {
+    std::vector checks{attempt_of({request.endpoint, "leader-check"})};
+    for (const auto& node : request.other_nodes) checks.push_back(attempt_of({node, "leader-check"}));
+    return checks;
+  }
+
   // Ends when all requests have their outcome, or one has an answer that is enough.
   std::vector<HttpOutcome> ask(const std::vector<HttpRequest>& requests, net::Deadline connect_deadline,
                                net::Deadline deadline, const std::function<bool(const HttpAnswer&)>& is_enough) {
     std::vector<Attempt> attempts;
-    for (const HttpRequest& request : requests) {
-      const Endpoint& endpoint = request.endpoint;
-      net::HttpServer server{.address = {endpoint.host, endpoint.port}, .check = check, .socket_path = socket_path};
-      if (endpoint.scheme == Scheme::https) server.tls = tls_context();
-      attempts.push_back({std::move(server), make_message(request, credentials)});
-    }
+    for (const HttpRequest& request : requests) attempts.push_back(attempt_of(request));
+    asio::cancellation_signal end_of_watch;
     const bool is_race = attempts.size() > 1;
     // Destroyed first: its coroutines refer to the rest.
     auto line = is_race ? std::make_unique<Line>() : take_line(attempts.front().server);
     if (!requests.front().is_repeatable) line->idle.reset();
     auto& loop = line->loop;
+    bool is_replaced = false;
+    if (const auto& request = requests.front(); !request.other_nodes.empty()) {
+      const auto on_end = [&](const std::exception_ptr& canceled) {
+        is_replaced = !canceled;
+        if (is_replaced) loop.stop();
+      };
+      asio::co_spawn(loop, await_replacement([&] { return leader_checks(request); }),
+                     asio::bind_cancellation_slot(end_of_watch.slot(), on_end));
+    }
     for (Attempt& attempt : attempts) {
       const auto finished = [&](const std::exception_ptr& problem) {
         if (problem) attempt.outcome = HttpFailure{message_of(problem), Delivery::maybe_sent};
         const auto* answer = std::get_if<HttpAnswer>(&attempt.outcome);
         if (is_race && answer != nullptr && is_enough(*answer)) loop.stop();
+        end_of_watch.emit(asio::cancellation_type::terminal);
       };
       asio::co_spawn(loop, exchange(attempt, line->idle, connect_deadline, deadline), finished);
     }
@@ -238,6 +287,7 @@ struct HttpClient::State {
       const std::stop_callback on_stop(requests.front().stop, [&loop] { loop.stop(); });
       loop.run();
     }
+    if (is_replaced) return {HttpFailure{"it has stopped answering, and another node leads", Delivery::maybe_sent}};
     if (!is_race && line->idle && !requests.front().stop.stop_requested()) keep_line(std::move(line));
     std::vector<HttpOutcome> outcomes;
     for (Attempt& attempt : attempts) outcomes.push_back(std::move(attempt.outcome));

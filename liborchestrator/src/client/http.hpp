@@ -36,6 +36,9 @@ struct HttpRequest {
   std::string body{};          // JSON of a POST; "" for a GET
   std::stop_token stop{};      // abandons it, and the other requests of its race
   bool is_repeatable = false;  // it changes nothing, so it can take a connection that the server may be closing
+  bool has_id = false;         // it has the same effect if it is sent again
+  // The other nodes of its group. It is given up if its node stops answering while one of them leads.
+  std::vector<Endpoint> other_nodes{};
 };
 
 // Sends requests, and keeps idle connections for 20 seconds. It follows no redirect, accepts no compression, uses no

@@ -5,6 +5,9 @@
 #include <string>
 #include <thread>
 
+#include "client/fields.hpp"
+#include "net/json.hpp"
+
 namespace orchestrator::client {
 namespace {
 
@@ -24,6 +27,18 @@ bool says_ask_again(const HttpRequest& request, const HttpOutcome& outcome) {
 bool is_not_reached(const HttpOutcome& outcome) {
   const auto* failure = std::get_if<HttpFailure>(&outcome);
   return failure != nullptr && failure->delivery == Delivery::not_sent && failure->may_pass;
+}
+
+// The leader was lost while it had the request, and the next one gives the same answer or a later one.
+bool must_repeat(const HttpRequest& request, const HttpOutcome& outcome) {
+  if (const auto* failure = std::get_if<HttpFailure>(&outcome)) {
+    return request.has_id && failure->delivery == Delivery::maybe_sent && !failure->is_slow &&
+           failure->mismatch == TlsMismatch::none && !request.stop.stop_requested();
+  }
+  const auto& answer = std::get<HttpAnswer>(outcome);
+  if (!request.has_id || answer.status < 400) return false;
+  const auto problem = net::parse_json_or_null(answer.body);
+  return text_at(problem, "kind") == name_of(ControlErrc::outcome_unknown) && field(problem, "report").is_null();
 }
 
 bool denies_access(const HttpOutcome& outcome) {
@@ -141,19 +156,27 @@ ControlResult<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint
 ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
                                         const LeaderSearch& search,
                                         const std::function<HttpRequest(const Endpoint&)>& make_request) {
-  const auto give_up = std::min(search.deadline, HttpClient::Clock::now() + election_limit);
-  for (;;) {
+  using Clock = HttpClient::Clock;
+  constexpr int most_repetitions = 10;
+  std::optional<LeaderOutcome> lost;  // the latest request that may have had an effect
+  int repetitions = 0;
+  for (auto give_up = Clock::now() + election_limit;; std::this_thread::sleep_until(Clock::now() + election_pause)) {
     const auto leader = search_leader(http, endpoints, search);
-    if (!leader) return leader.error();
+    if (!leader) return lost ? ControlResult<LeaderOutcome>(*lost) : leader.error();
     // Where there are others, one that goes away is not waited for.
-    const HttpClient::Clock::duration connect_timeout =
-        endpoints.size() > 1 ? connect_limit_of(*leader) : connect_limit;
-    const auto request = make_request(leader->endpoint);
-    auto outcome = http.send(request, HttpClient::Clock::now() + connect_timeout, search.deadline);
-    const auto next = HttpClient::Clock::now() + election_pause;
-    const bool again = says_ask_again(request, outcome) || (endpoints.size() > 1 && is_not_reached(outcome));
-    if (!again || next >= give_up) return LeaderOutcome{leader->endpoint, std::move(outcome)};
-    std::this_thread::sleep_until(next);
+    const Clock::duration connect_timeout = endpoints.size() > 1 ? connect_limit_of(*leader) : connect_limit;
+    auto request = make_request(leader->endpoint);
+    std::ranges::copy_if(endpoints, std::back_inserter(request.other_nodes),
+                         [&](const Endpoint& each) { return display(each) != display(leader->endpoint); });
+    LeaderOutcome asked{leader->endpoint, http.send(request, Clock::now() + connect_timeout, search.deadline)};
+    if (must_repeat(request, asked.outcome) && ++repetitions <= most_repetitions) {
+      lost = asked;
+      give_up = Clock::now() + election_limit;
+    } else if (const bool is_unsent = is_not_reached(asked.outcome);
+               !says_ask_again(request, asked.outcome) && !(is_unsent && endpoints.size() > 1)) {
+      return is_unsent ? lost.value_or(std::move(asked)) : asked;
+    }
+    if (Clock::now() + election_pause >= std::min(give_up, search.deadline)) return lost.value_or(std::move(asked));
   }
 }
 

@@ -61,7 +61,8 @@ struct LeaderOutcome {
 };
 
 // Finds the leader and sends it a request. Starts over, until election_limit has passed, while the request has
-// certainly had no effect. A failure is that of find_leader(), and means that nothing was done.
+// certainly had no effect, and also after the loss of its leader if it has an id. A failure is that of find_leader(),
+// and means that nothing was done.
 ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
                                         const LeaderSearch& search,
                                         const std::function<HttpRequest(const Endpoint&)>& make_request);

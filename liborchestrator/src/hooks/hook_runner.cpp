@@ -5,6 +5,7 @@
 
 #include <boost/algorithm/string/replace.hpp>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -130,6 +131,8 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     if (const auto running = by_recovery_[recovery_uid].lock()) running->end(HookEnding::cancelled);
   }
 
+  std::multiset<std::string> background_uids;  // one for each command
+
  private:
   using Processes = std::vector<std::weak_ptr<HookProcess>>;
   struct Label {
@@ -179,6 +182,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
     auto process = start(shell, no_limit, in_background_);
     HookResult result{.ending = HookEnding::in_background, .problem = process->result().problem};
     if (result.problem.empty()) {
+      background_uids.insert(label.recovery_uid);
       logged_tasks(executor_).spawn("following a background hook",
                                     follow(shared_from_this(), std::move(process), label, secrets));
     }
@@ -188,6 +192,7 @@ class HookRunner::State : public std::enable_shared_from_this<State> {
   static asio::awaitable<void> follow(std::shared_ptr<State> self, std::shared_ptr<HookProcess> process, Label label,
                                       std::vector<Secret> secrets) {
     co_await process->wait();
+    self->background_uids.extract(label.recovery_uid);
     auto result = process->result();
     mask_secrets(result.output, secrets);
     self->tell(label, result.to_string());
@@ -223,6 +228,10 @@ asio::awaitable<HookReport> HookRunner::run_with(HookList list, std::vector<Hook
 
 void HookRunner::cancel(const std::string& recovery_uid) {
   state_->cancel(recovery_uid);
+}
+
+bool HookRunner::runs_in_background(const std::string& recovery_uid) const {
+  return state_->background_uids.contains(recovery_uid);
 }
 
 void HookRunner::stop() {

@@ -49,6 +49,8 @@ class HookRunner {
   void stop();
   // Ends only the command that this recovery waits for.
   void cancel(const std::string& recovery_uid);
+  // Whether a command of this recovery that ends with "&" is still running.
+  [[nodiscard]] bool runs_in_background(const std::string& recovery_uid) const;
 
  private:
   class State;

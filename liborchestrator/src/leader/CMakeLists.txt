@@ -5,6 +5,7 @@ add_library(orchestrator_leader STATIC
   key_registry.cpp
   leader_services.cpp
   master_events.cpp
+  member_events.cpp
   observation_log.cpp
   published_key_rows.cpp
   published_keys.cpp

@@ -98,7 +98,9 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
       log(line.level == LogLine::Level::info ? LogLevel::info : LogLevel::warning, {.instance = now.key.to_string()},
           line.text);
     }
-    self->recorder_->observed(now);
+    if (self->recorder_->observed(now)) {
+      self->member_events_->note_change(now.key);
+    }
     if (now.instance &&
         (before == nullptr || !before->instance || before->instance->replicas != now.instance->replicas ||
          before->instance->read_only != now.instance->read_only)) {
@@ -145,6 +147,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
       .on_upkeep =
           [self](const auto& topology) {
             self->master_events_.record_changes(topology, self->publishing_settings_.is_replaced);
+            logged_tasks(self->executor_)
+                .spawn("recording the members", self->record_members({}), self->shared_from_this());
           }};
   self->configuration_ = configuration;
   auto publishing = self->make_publishing();
@@ -157,6 +161,7 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
   self->supervisor_ =
       std::make_unique<topology::Supervisor>(executor, *self->discovery_, supervisor_policy(configuration),
                                              self->supervisor_ports(executor, configuration, ports));
+  self->member_events_.emplace(ports.state, *self->discovery_, *self->supervisor_);
   return leader_services;
 }
 
@@ -237,6 +242,13 @@ asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publi
   }
   publishing.routing().client_paths().configure(client_logins(configuration_));
   co_return stored;
+}
+
+asio::awaitable<void> LeaderServices::record_members(std::vector<topology::InstanceKey> servers) {
+  for (const auto& server : servers) {
+    member_events_->note_change(server);
+  }
+  return member_events_->record();
 }
 
 asio::awaitable<state::Result<void>> LeaderServices::raise_epochs() {

@@ -12,6 +12,7 @@
 #include "group/state_client.hpp"
 #include "hooks/hook_runner.hpp"
 #include "leader/master_events.hpp"
+#include "leader/member_events.hpp"
 #include "leader/publishing.hpp"
 #include "leader/recorder.hpp"
 #include "recovery/replicated_store.hpp"
@@ -56,6 +57,9 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   // Raises the epochs of the publishing commands, whose targets may be shared with another group.
   [[nodiscard]] boost::asio::awaitable<state::Result<void>> raise_epochs();
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
+  [[nodiscard]] const HookRunner& hooks() const { return hooks_; }
+  // Returns when the present state of these servers' clusters is in the event log, or cannot be written.
+  [[nodiscard]] boost::asio::awaitable<void> record_members(std::vector<topology::InstanceKey> servers);
 
  private:
   LeaderServices(const boost::asio::any_io_executor& executor, const LeaderPorts& ports, topology::Probing probing);
@@ -88,6 +92,7 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   std::deque<std::unique_ptr<Publishing>> retired_;
   std::unique_ptr<Publishing> publishing_;
   std::unique_ptr<topology::Supervisor> supervisor_;
+  std::optional<MemberEvents> member_events_;
 };
 
 }  // namespace orchestrator

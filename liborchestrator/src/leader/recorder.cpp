@@ -60,7 +60,7 @@ class Recorder::Impl {
   asio::awaitable<state::Result<topology::DiscoveryMemory>> load();
   static asio::awaitable<void> run(std::shared_ptr<Impl> self);
   static asio::awaitable<void> record_positions(std::shared_ptr<Impl> self);
-  void observed(const topology::Observation& observation);
+  bool observed(const topology::Observation& observation);
   void forgotten(const InstanceKey& key);
   asio::awaitable<state::Result<void>> flush();
   void stop();
@@ -150,7 +150,7 @@ asio::awaitable<void> Recorder::Impl::begin_history() {
 
 // --- Gathering --------------------------------------------------------------------------------------------------
 
-void Recorder::Impl::observed(const topology::Observation& observation) {
+bool Recorder::Impl::observed(const topology::Observation& observation) {
   const auto row = rows_.find(observation.key);
   const bool worth = row == rows_.end() ? is_worth_recording(observation, {})
                                         : is_worth_recording(observation, row->second.observation);
@@ -158,6 +158,7 @@ void Recorder::Impl::observed(const topology::Observation& observation) {
     pending_.insert(observation.key);
     wake();
   }
+  return worth;
 }
 
 void Recorder::Impl::forgotten(const InstanceKey& key) {
@@ -347,8 +348,8 @@ void Recorder::start() {
   tasks.spawn_loop("recording the positions of masters", [impl = impl_] { return Impl::record_positions(impl); });
 }
 
-void Recorder::observed(const topology::Observation& observation) {
-  impl_->observed(observation);
+bool Recorder::observed(const topology::Observation& observation) {
+  return impl_->observed(observation);
 }
 
 void Recorder::forgotten(const InstanceKey& key) {

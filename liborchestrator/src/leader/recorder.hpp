@@ -33,7 +33,8 @@ class Recorder {
 
   // Sends what is pending from now on, until stop().
   void start();
-  void observed(const topology::Observation& observation);
+  // Returns whether it differs from the recorded one.
+  bool observed(const topology::Observation& observation);
   void forgotten(const topology::InstanceKey& key);
   // Sends what is pending now.
   [[nodiscard]] boost::asio::awaitable<state::Result<void>> flush();

@@ -58,6 +58,8 @@ boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> Lead
     co_return not_leading();
   }
   auto result = co_await services->supervisor().drain(std::move(request));
+  // A router must learn of the drain before the caller stops the server.
+  co_await services->record_members(result.report.servers);
   co_return result;
 }
 
@@ -79,6 +81,11 @@ boost::asio::awaitable<topology::Result<void>> LeaderOperations::add_member(topo
   }
   auto added = co_await services->supervisor().add_member(std::move(server), std::move(master));
   co_return added;
+}
+
+bool LeaderOperations::has_background_hook(const std::string& recovery_uid) const {
+  const auto services = leader_services_();
+  return services && services->hooks().runs_in_background(recovery_uid);
 }
 
 topology::Result<void> LeaderOperations::abort(const std::string& id, const std::string& reason) {

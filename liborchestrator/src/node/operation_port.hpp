@@ -10,6 +10,8 @@ class LeaderOperations final : public api::Operations {
  public:
   explicit LeaderOperations(LeaderServicesNow leader_services) : leader_services_(std::move(leader_services)) {}
 
+  [[nodiscard]] bool leads() const override { return leader_services_() != nullptr; }
+  [[nodiscard]] bool has_background_hook(const std::string& recovery_uid) const override;
   boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, api::RunMode mode) override;
   [[nodiscard]] std::vector<topology::supervisor::RunningOperation> running() const override;

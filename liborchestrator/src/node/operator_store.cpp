@@ -162,6 +162,10 @@ GroupOperatorStore::Outcome<std::optional<std::string>> GroupOperatorStore::stor
   return state_.ask([key](state::State& state) { return state.value_of(key); });
 }
 
+GroupOperatorStore::Outcome<state::EventPage> GroupOperatorStore::present_events() {
+  return state_.ask([](state::State& state) { return state.present_events(); });
+}
+
 GroupOperatorStore::Outcome<std::vector<state::KeyValue>> GroupOperatorStore::stored_values(std::string prefix) {
   const auto question = [](state::State& state) { return state.all<state::KeyValue>(); };
   auto found = co_await state_.ask(question);

@@ -38,6 +38,7 @@ class GroupOperatorStore final : public api::OperatorStore {
   Outcome<state::EventPage> events_after(std::uint64_t id, std::chrono::steady_clock::time_point deadline) override {
     return events_.read(id, deadline);
   }
+  Outcome<state::EventPage> present_events() override;
 
   // Looks at the state again: for when others may have changed it (this node begins to lead, time has passed).
   [[nodiscard]] boost::asio::awaitable<state::Result<void>> refresh();

@@ -1,25 +1,44 @@
-// Compares the open records with the journals.
+// An operation stores a journal or an outcome before its first change, so one that has neither has changed nothing.
 #include "recovery/lost_operations.hpp"
 
 #include "state/operation_end.hpp"
 
 namespace orchestrator {
+namespace {
 
-boost::asio::awaitable<state::Result<void>> end_lost_operations(StateClient& state, std::set<std::string> journaled) {
-  const auto open = co_await state.ask(
-      [](state::State& copy) { return copy.operations({.is_running = true, .page = {.size = 100'000}}); });
-  if (!open) {
-    co_return open.error().code == state::Errc::group_too_old ? state::Result<void>() : open.error();
-  }
+// A drain has no journal. Nor do the records of release 0.8 say that they would have an outcome.
+state::Operation without_outcome(const state::Operation& open) {
+  return open.error == name_of(ControlErrc::unavailable)
+             ? state::ended_operation(open.id, ControlErrc::unavailable,
+                                      "the leader changed before the operation had changed anything; repeat it")
+             : state::ended_operation(open.id, ControlErrc::outcome_unknown,
+                                      "the leader changed during the operation; check the cluster with status");
+}
+
+state::Result<std::vector<state::Command>> commands_to_end_lost(state::State& state,
+                                                                const std::set<std::string>& journaled) {
+  const auto open = state.operations({.is_running = true, .page = {.size = 100'000}});
+  if (!open) return open.error();
   std::vector<state::Command> commands;
   for (const auto& each : *open) {
     if (journaled.contains(each.id)) continue;
-    commands.emplace_back(state::RecordOperation{
-        state::ended_operation(each.id, ControlErrc::outcome_unknown,
-                               "the leader has changed during the operation; check the cluster with status")});
+    const auto outcome = state.value_of(state::outcome_key(each.id));
+    if (!outcome) return outcome.error();
+    commands.append_range(
+        commands_to_end(*outcome ? state::ended_operation(each.id, **outcome) : without_outcome(each)));
   }
-  if (commands.empty()) co_return state::Result<void>();
-  const auto written = co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
+  return commands;
+}
+
+}  // namespace
+
+boost::asio::awaitable<state::Result<void>> end_lost_operations(StateClient& state, std::set<std::string> journaled) {
+  auto commands = co_await state.ask([journaled](state::State& copy) { return commands_to_end_lost(copy, journaled); });
+  if (!commands) {
+    co_return commands.error().code == state::Errc::group_too_old ? state::Result<void>() : commands.error();
+  }
+  if (commands->empty()) co_return state::Result<void>();
+  const auto written = co_await state.apply(std::move(*commands), group::Repetition::harmless, group::Proposer::leader);
   co_return written ? state::Result<void>() : written.error();
 }
 

@@ -8,8 +8,7 @@
 
 namespace orchestrator {
 
-// For a new leader, before it takes requests. An operation without a journal is not resumed, and it was either about to
-// make its first change or had made its last, so its outcome is unknown.
+// For a new leader, before it takes requests. An operation with a journal is resumed instead.
 [[nodiscard]] boost::asio::awaitable<state::Result<void>> end_lost_operations(StateClient& state,
                                                                               std::set<std::string> journaled);
 

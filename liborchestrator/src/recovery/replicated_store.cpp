@@ -2,6 +2,8 @@
 // and ignore.
 #include "recovery/replicated_store.hpp"
 
+#include "state/operation_end.hpp"
+
 namespace orchestrator {
 
 namespace asio = boost::asio;
@@ -57,6 +59,9 @@ struct StateCommand {
   }
   state::Command operator()(supervisor::SaveClusterRecord& save) const {
     return row_command(std::string(cluster_prefix) + save.cluster_id, std::move(save.text));
+  }
+  state::Command operator()(supervisor::SaveOutcome& save) const {
+    return state::PutKeyValue{state::outcome_row(save)};
   }
   template <class Command>
   state::Command operator()(Command& command) const {

@@ -94,7 +94,7 @@ supervisor::SupervisorEvents supervisor_events(const boost::asio::any_io_executo
   events.on_interruption_ended = [tasks, &operators](const topology::operations::Request& request, const auto& report) {
     if (!request.id.empty()) {
       tasks.spawn("recording an operation",
-                  record_in_background(operators, {state::RecordOperation{state::ended_operation(request, report)}}));
+                  record_in_background(operators, state::commands_to_end(state::ended_operation(request, report))));
     }
   };
   return events;

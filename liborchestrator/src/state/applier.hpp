@@ -16,6 +16,8 @@ namespace orchestrator::state {
 // The group's version as the state has it.
 [[nodiscard]] int version_of(RecordStore& store);
 
+[[nodiscard]] Event event_of(const Member& member, Time at);
+
 // Works within the transaction of its caller, whose failure it throws. What it does depends on nothing but the
 // commands, their index and the tables.
 class Applier {
@@ -62,6 +64,7 @@ class Applier {
   Answer operator()(const ForgetNode& command);
   Answer operator()(const RecordOperation& command);
   Answer operator()(const RecordMaster& command);
+  Answer operator()(const RecordMember& command);
 
  private:
   // Puts the row; says whether one with that key was there.

@@ -17,7 +17,9 @@ void Applier::add_event(Event event) {
   if (event.id > kept_events) store_.erase<Event>(values(event.id - kept_events));
 }
 
+// State version 4 derives them from the probes.
 void Applier::add_member_events(const TopologyEvent& now, const std::string& cluster_before) {
+  if (version_of(store_) >= layout_of<Member>().text().since) return;
   Event event{
       .at = now.at, .kind = EventKind::member_changed, .key = now.key, .other = now.master_key, .status = now.status};
   if (!cluster_before.empty() && cluster_before != now.cluster_id) {
@@ -41,6 +43,32 @@ Answer Applier::operator()(const RecordMaster& command) {
              .cluster_id = cluster_id,
              .key = master,
              .other = before.key});
+  return {.count = 1};
+}
+
+Event event_of(const Member& member, Time at) {
+  return {.at = at,
+          .kind = EventKind::member_changed,
+          .cluster_id = member.cluster_id,
+          .key = member.key,
+          .other = member.source,
+          .status = member.status,
+          .is_member = !member.state.empty(),
+          .subject = member.role,
+          .outcome = member.state};
+}
+
+Answer Applier::operator()(const RecordMember& command) {
+  const auto& member = command.member;
+  const auto key = values(member.cluster_id, member.key.hostname, member.key.port);
+  const auto before = store_.find<Member>(key);
+  if (member.state.empty() ? !before : before == member) return {.outcome = Outcome::unchanged};
+  if (member.state.empty()) {
+    store_.erase<Member>(key);
+  } else {
+    store_.put(member);
+  }
+  add_event(event_of(member, command.at));
   return {.count = 1};
 }
 

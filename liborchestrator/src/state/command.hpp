@@ -158,14 +158,19 @@ struct RecordMaster {
   ClusterMaster master{};
   Time at{};
 };
+// Adds an Event, unless the member is recorded like this already.
+struct RecordMember {
+  Member member{};
+  Time at{};
+};
 
-using Command =
-    std::variant<RecordInstance, ForgetInstance, RecordCluster, ForgetCluster, RecordHostnameResolve,
-                 ForgetHostnameResolve, PutKeyValue, DeleteKeyValue, SetClusterAlias, RegisterHostnameUnresolve,
-                 DeregisterHostnameUnresolve, TakeTopologyPicture, RegisterCandidate, BeginDowntime, EndDowntime,
-                 BeginMaintenance, EndMaintenance, PutTag, DeleteTag, SubmitPool, SwitchRecoveries, RegisterDetection,
-                 ClaimRecovery, UpdateRecovery, RecordRecoveryStep, AcknowledgeRecoveries, RecordAudit, AddAccessToken,
-                 AcquireAccessToken, Expire, RaiseVersion, RecordNode, ForgetNode, RecordOperation, RecordMaster>;
+using Command = std::variant<RecordInstance, ForgetInstance, RecordCluster, ForgetCluster, RecordHostnameResolve,
+                             ForgetHostnameResolve, PutKeyValue, DeleteKeyValue, SetClusterAlias,
+                             RegisterHostnameUnresolve, DeregisterHostnameUnresolve, TakeTopologyPicture,
+                             RegisterCandidate, BeginDowntime, EndDowntime, BeginMaintenance, EndMaintenance, PutTag,
+                             DeleteTag, SubmitPool, SwitchRecoveries, RegisterDetection, ClaimRecovery, UpdateRecovery,
+                             RecordRecoveryStep, AcknowledgeRecoveries, RecordAudit, AddAccessToken, AcquireAccessToken,
+                             Expire, RaiseVersion, RecordNode, ForgetNode, RecordOperation, RecordMaster, RecordMember>;
 
 // Whether a command may be applied twice when it is not known what became of it. Every command's layout says it.
 enum class Repetition {

@@ -128,6 +128,8 @@ const auto& descriptions() {
                                {field<&RecordOperation::operation>(1, "operation")}),
       command<RecordMaster>(35, "RecordMaster", 4, harmless,
                             {field<&RecordMaster::master>(1, "master"), field<&RecordMaster::at>(2, "at")}),
+      command<RecordMember>(36, "RecordMember", 5, harmless,
+                            {field<&RecordMember::member>(1, "member"), field<&RecordMember::at>(2, "at")}),
       // Not a command, but encoded like one.
       command<Answer>(1, "Answer", 2, harmless,
                       {field<&Answer::outcome>(1, "outcome"), field<&Answer::id>(2, "id"),
@@ -158,6 +160,7 @@ extern template const Layout<AccessToken>& layout_of();
 extern template const Layout<GroupNode>& layout_of();
 extern template const Layout<Operation>& layout_of();
 extern template const Layout<ClusterMaster>& layout_of();
+extern template const Layout<Member>& layout_of();
 
 Repetition repetition_of(const Command& command) {
   return std::visit([]<class C>(const C&) { return std::get<Description<C>>(descriptions()).repetition; }, command);
@@ -203,6 +206,7 @@ template const Layout<RecordNode>& layout_of();
 template const Layout<ForgetNode>& layout_of();
 template const Layout<RecordOperation>& layout_of();
 template const Layout<RecordMaster>& layout_of();
+template const Layout<RecordMember>& layout_of();
 template const Layout<Answer>& layout_of();
 
 }  // namespace orchestrator::state

@@ -1,6 +1,9 @@
 // Translates the ends of libtopology into those of Control.
 #include "state/operation_end.hpp"
 
+#include <boost/json/serialize.hpp>
+
+#include "net/json.hpp"
 #include "orchestrator/operation_types.hpp"
 #include "wire/write.hpp"
 
@@ -8,7 +11,7 @@ namespace orchestrator::state {
 
 std::optional<ControlErrc> failure_of(const topology::operations::Report& report) {
   using enum topology::operations::End;
-  if (report.end == done || (report.is_promoted && (report.end == partial || !report.error.code))) {
+  if (report.has_succeeded()) {
     return std::nullopt;
   }
   if (report.end != refused) {
@@ -47,6 +50,42 @@ Operation ended_operation(const topology::operations::Request& request, topology
   operation.has_errors = report.has_errors();
   report.instance = request.instance;
   operation.report = wire::json_of(report);
+  return operation;
+}
+
+std::vector<Command> commands_to_end(Operation ended) {
+  return {DeleteKeyValue{outcome_key(ended.id)}, RecordOperation{std::move(ended)}};
+}
+
+std::string outcome_key(std::string_view id) {
+  return "operation-outcome/" + std::string(id);
+}
+
+KeyValue outcome_row(const topology::supervisor::SaveOutcome& outcome) {
+  using enum topology::operations::End;
+  using Kind = topology::supervisor::SaveOutcome::Kind;
+  const topology::operations::Report report{.end = outcome.kind == Kind::refused                       ? refused
+                                                   : outcome.kind == Kind::done && !outcome.has_errors ? done
+                                                                                                       : partial,
+                                            .successor = outcome.promoted,
+                                            .is_promoted = outcome.promoted.has_value()};
+  return {outcome_key(outcome.id),
+          boost::json::serialize(boost::json::object{{"kind", topology::enum_name(outcome.kind)},
+                                                     {"message", outcome.message},
+                                                     {"hasErrors", outcome.has_errors},
+                                                     {"report", wire::json_of(report)}})};
+}
+
+Operation ended_operation(std::string id, const std::string& outcome_value) {
+  const auto outcome = net::parse_json_or_null(outcome_value);
+  const auto& kind = outcome.at("kind");
+  auto operation = ended_operation(std::move(id),
+                                   kind == "done"      ? std::nullopt
+                                   : kind == "refused" ? std::optional(ControlErrc::refused)
+                                                       : ControlErrc::failed,
+                                   outcome.at("message").as_string().c_str());
+  operation.has_errors = outcome.at("hasErrors").as_bool();
+  operation.report = outcome.at("report").as_string();
   return operation;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "orchestrator/control_error.hpp"
+#include "state/command.hpp"
 #include "state/records.hpp"
 #include "topology/operations/request.hpp"
 
@@ -20,5 +21,13 @@ namespace orchestrator::state {
 [[nodiscard]] Operation ended_operation(std::string id, std::optional<ControlErrc> error, std::string message);
 [[nodiscard]] Operation ended_operation(const topology::operations::Request& request,
                                         topology::operations::Report report);
+
+// Ends the record, and deletes the outcome that was kept for a later leader.
+[[nodiscard]] std::vector<Command> commands_to_end(Operation ended);
+
+// That outcome is a row of the key-value table, which earlier releases replicate and ignore.
+[[nodiscard]] std::string outcome_key(std::string_view id);
+[[nodiscard]] KeyValue outcome_row(const topology::supervisor::SaveOutcome& outcome);
+[[nodiscard]] Operation ended_operation(std::string id, const std::string& outcome_value);
 
 }  // namespace orchestrator::state

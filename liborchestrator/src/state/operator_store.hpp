@@ -47,6 +47,7 @@ class OperatorStore {
   virtual Outcome<std::vector<state::Operation>> operations(state::OperationQuery query) = 0;
   // Waits until the deadline if there are none yet.
   virtual Outcome<state::EventPage> events_after(std::uint64_t id, std::chrono::steady_clock::time_point deadline) = 0;
+  virtual Outcome<state::EventPage> present_events() = 0;
 };
 
 }  // namespace orchestrator::api

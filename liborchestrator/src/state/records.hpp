@@ -170,7 +170,8 @@ struct Operation {
   // The others are set when it has ended, and are those of the answer to the request.
   Time ended_at{};
   std::string outcome{};  // a name of OperationState
-  std::string error{};    // a name of ControlErrc; "" after a success
+  // A name of ControlErrc; "" after a success. Until the end: the error if the leader is lost without a journal.
+  std::string error{};
   std::string message{};
   std::string refusal{};
   bool has_errors = false;
@@ -189,6 +190,18 @@ struct ClusterMaster {
 };
 
 // Stored as these numbers.
+// A member of a cluster as its latest event has described it.
+struct Member {
+  std::string cluster_id{};
+  InstanceKey key{};
+  std::string role{};   // a name of MemberStatus::Role
+  std::string state{};  // a name of MemberStatus::State; "" if the server has left the cluster
+  InstanceKey source{};
+  InstanceStatus status{};
+
+  friend bool operator==(const Member&, const Member&) = default;
+};
+
 enum class EventKind : std::uint8_t { master_changed, member_changed, recovery_ended, operation_ended };
 
 // An entry of the log that Control::events() reads. Ids have no gaps.
@@ -201,8 +214,8 @@ struct Event {
   InstanceKey other{};      // the previous master, the member's source, or the successor
   InstanceStatus status{};  // of a member
   bool is_member = false;
-  std::string subject{};  // the recovery's uid, or the operation's id
-  std::string outcome{};  // of an operation, or "done" or "failed" for a recovery
+  std::string subject{};  // the recovery's uid, the operation's id, or the member's role
+  std::string outcome{};  // the state of an operation or a member, or "done" or "failed" for a recovery
 
   friend bool operator==(const Event&, const Event&) = default;
 };

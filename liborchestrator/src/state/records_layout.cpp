@@ -278,6 +278,19 @@ Layout<R> describe() {
            field<&R::subject>(13, "subject"), field<&R::outcome>(14, "outcome_name")}};
 }
 
+template <std::same_as<Member> R>
+Layout<R> describe() {
+  return {26,
+          "cluster_member",
+          5,
+          {field<&R::cluster_id>(1, "cluster_id").key(), host<R>(2).key(), port<R>(3).key(), field<&R::role>(4, "role"),
+           field<&R::state>(5, "state"), field<&R::source, &InstanceKey::hostname>(6, "source_hostname"),
+           field<&R::source, &InstanceKey::port>(7, "source_port"),
+           field<&R::status, &InstanceStatus::reachable>(8, "reachable"),
+           field<&R::status, &InstanceStatus::read_only>(9, "read_only"),
+           field<&R::status, &InstanceStatus::replicating>(10, "replicating")}};
+}
+
 template <std::same_as<AppliedIndex> R>
 Layout<R> describe() {
   return {20, "applied_index", 2, {field<&R::id>(1, "id").key(), field<&R::index>(2, "log_index")}};
@@ -315,6 +328,7 @@ template const Layout<GroupNode>& layout_of();
 template const Layout<Operation>& layout_of();
 template const Layout<ClusterMaster>& layout_of();
 template const Layout<Event>& layout_of();
+template const Layout<Member>& layout_of();
 template const Layout<AppliedIndex>& layout_of();
 
 }  // namespace orchestrator::state

@@ -358,6 +358,21 @@ Result<EventPage> State::events_after(std::uint64_t id) {
   });
 }
 
+Result<EventPage> State::present_events() {
+  if (const auto has = check_group_has(layout_of<Member>().text()); !has) return has.error();
+  return guarded([&] {
+    EventPage page{store_.find<Number>(values(numbers::latest_id("event"))).value_or(Number()).value};
+    for (const auto& member : store_.select<Member>("ORDER BY `cluster_id`, `hostname`, `port`"))
+      page.events.push_back(event_of(member, {}));
+    for (const auto& [cluster_id, master] :
+         store_.select<ClusterMaster>("WHERE `cluster_id` IN (SELECT `cluster_id` FROM `cluster_member`)")) {
+      page.events.push_back({.cluster_id = cluster_id, .key = master});
+    }
+    for (auto& event : page.events) event.id = page.latest;
+    return page;
+  });
+}
+
 Result<std::vector<InstanceRecord>> State::instances_without_events() {
   if (const auto has = check_group_has(layout_of<TopologyEvent>().text()); !has) return has.error();
   return guarded([&] {

@@ -81,6 +81,8 @@ class State {
   // Errors of these two: group_too_old while the group keeps none.
   [[nodiscard]] Result<std::vector<Operation>> operations(const OperationQuery& query);
   [[nodiscard]] Result<EventPage> events_after(std::uint64_t id);
+  // The present members and masters, as events that all have the latest id and no time.
+  [[nodiscard]] Result<EventPage> present_events();
   // In the order in which they were recorded.
   [[nodiscard]] Result<std::vector<RecoveryStep>> steps(const std::string& recovery_uid);
   // All events of the instances that have been in the cluster, the oldest first.

@@ -23,7 +23,7 @@ struct AppliedIndex {
 using ReplicatedRecords =
     std::tuple<InstanceRecord, ClusterRecord, HostnameResolve, KeyValue, Number, ClusterAlias, HostnameUnresolve,
                PastInstance, Candidate, Downtime, Maintenance, Tag, PoolInstance, Detection, Recovery, RecoveryStep,
-               BlockedRecovery, Audit, AccessToken, GroupNode, TopologyEvent, Operation, ClusterMaster, Event>;
+               BlockedRecovery, Audit, AccessToken, GroupNode, TopologyEvent, Operation, ClusterMaster, Event, Member>;
 
 // Calls visit(std::type_identity<Row>()) for each of them.
 template <class Visit>

@@ -5,9 +5,12 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <mutex>
 #include <stdexcept>
 
 #include "client/exchange.hpp"
+#include "orchestrator/client.hpp"
+#include "orchestrator/local_node.hpp"
 #include "orchestrator/node.hpp"
 #include "shared/json_writer.hpp"
 #include "virtual_time.hpp"
@@ -28,59 +31,76 @@ simulation::WorldOptions world_options(const ClusterOptions& options) {
           .rejects_unknown = true};
 }
 
-// A node always listens. This folder keeps its socket from other users.
-class SocketFolder {
+// For the node's state. A node always listens, and this folder keeps its socket from other users.
+class NodeFolder {
  public:
-  SocketFolder() {
+  NodeFolder() {
     if (::mkdtemp(path_.data()) == nullptr) throw std::system_error(errno, std::generic_category(), path_);
   }
-  SocketFolder(const SocketFolder&) = delete;
-  SocketFolder& operator=(const SocketFolder&) = delete;
-  ~SocketFolder() {
+  NodeFolder(const NodeFolder&) = delete;
+  NodeFolder& operator=(const NodeFolder&) = delete;
+  ~NodeFolder() {
     std::error_code ignored;
     std::filesystem::remove_all(path_, ignored);
   }
 
-  [[nodiscard]] std::string socket() const { return path_ + "/api"; }
+  [[nodiscard]] std::string file(const char* name) const { return path_ + "/" + name; }
 
  private:
   std::string path_ = std::filesystem::temp_directory_path() / "orchestrator-XXXXXX";
 };
 
-Settings node_settings(const SocketFolder& folder, std::size_t servers) {
+Settings node_settings(const NodeFolder& folder, std::size_t servers) {
   constexpr std::string_view text = R"({{
-    "ListenSocket": {}, "SQLite3DataFile": ":memory:", "AuditToBackendDB": true,
+    "ListenSocket": {}, "SQLite3DataFile": {}, "AuditToBackendDB": true,
     "MySQLTopologyUser": "orchestrator", "MySQLTopologyPassword": "simulated",
     "ReplicationUser": "orchestrator_repl", "ReplicationPassword": "simulated",
     "ClusterNameToAlias": {{".": "shop"}},
     "Clusters": [{{"Match": "alias=shop", "Protect": true, "Durability": "wait", "WriteAloneAfterSeconds": {},
                   "RecoverNonWriteableMaster": true, "AutoRejoinDeposedMaster": true,
                   "RestoreSettingsAfterRecovery": true}}]}})";
-  return Settings::parse(fmt::format(text, api::json_text(folder.socket()), servers == 2 ? 10 : 0)).value();
+  return Settings::parse(fmt::format(text, api::json_text(folder.file("api")), api::json_text(folder.file("state.db")),
+                                     servers == 2 ? 10 : 0))
+      .value();
 }
 
 }  // namespace
 
 class Cluster::Impl final : public Control {
  public:
-  explicit Impl(const ClusterOptions& options) : world(world_options(options)) {
+  explicit Impl(const ClusterOptions& options)
+      : world(world_options(options)), settings_(node_settings(folder_, options.servers)) {
     world.write(0);  // MySQL servers without any GTID cannot be compared
     for (int round = 0; round < 3; ++round) world.advance();
     time_.on_step = [this] { write_if_lagging(); };
-    NodeOptions node_options;
-    node_options.log = options.log ? options.log : [](const LogEntry&) {};
-    node_options.on_state = [this](NodeState state) {
+    node_options_.log = options.log ? options.log : [](const LogEntry&) {};
+    node_options_.on_state = [this](NodeState state) {
       if (state == NodeState::starting) time_.attach();
       if (state == NodeState::ready && simulation::VirtualTime::of_this_thread() == nullptr) time_.freeze();
     };
-    node_ = Node::start(node_settings(folder_, options.servers), std::move(node_options)).value();
+    node_ = Node::start(settings_, node_options_).value();
   }
-  ~Impl() override {
-    ++time_.waiting_calls;
-    node_->request_stop(StopMode::immediate);
+  ~Impl() override { stop_node(); }
+
+  void restart_node(RestartOptions options) {
+    const std::scoped_lock lock(mutex_);
+    if (options.during_next_change) {
+      planned_restart_ = options;
+      return;
+    }
+    const auto backup = folder_.file("backup");
+    if (options.restores_backup) save_backup(backup, blocking(node_->control().backup()).value()).value();
+    stop_node();
+    if (options.restores_backup) {
+      std::filesystem::remove_all(folder_.file("state.db.raft"));
+      restore_backup(settings_, backup).value();
+    }
+    node_ = Node::start(settings_, node_options_).value();
+    unavailable_calls_ = options.unavailable_calls;
   }
 
   void advance(simulation::Time time, std::function<void()> task) {
+    const std::scoped_lock lock(mutex_);
     auto done = time_.advance(time, std::move(task));
     while (node_->status().value().state == NodeState::ready) {  // which also wakes the loop
       if (done.wait_for(1s) == std::future_status::ready) return done.get();
@@ -99,7 +119,33 @@ class Cluster::Impl final : public Control {
   simulation::World world;
 
  private:
+  void stop_node() {
+    if (!node_) return;
+    ++time_.waiting_calls;
+    node_->request_stop(StopMode::immediate);
+    std::ignore = node_->wait();
+    --time_.waiting_calls;
+    node_.reset();
+  }
+
+  // The node's answer is dropped, so the caller gets the default outcome of the exchange.
+  void interrupt(const client::Exchange& exchange, RestartOptions options) {
+    client::Exchange::forward(node_->control(),
+                              std::make_shared<client::Exchange>(exchange.request, exchange.stop, [](auto) {}));
+    advance(*std::exchange(options.during_next_change, std::nullopt), [] {});
+    restart_node(options);
+  }
+
   void send(std::shared_ptr<client::Exchange> exchange) override {
+    const std::scoped_lock lock(mutex_);
+    if (unavailable_calls_ > 0) {
+      --unavailable_calls_;
+      exchange->outcome = client::HttpFailure{"the simulated group has no leader"};
+      return;
+    }
+    if (exchange->request.changes && planned_restart_) {
+      return interrupt(*exchange, *std::exchange(planned_restart_, std::nullopt));
+    }
     ++time_.waiting_calls;
     const auto resume = [this, exchange](client::HttpOutcome outcome) {
       exchange->outcome = std::move(outcome);
@@ -117,7 +163,12 @@ class Cluster::Impl final : public Control {
 
   simulation::ClientHost host_{world, simulation::first_node};
   simulation::VirtualTime time_{host_};
-  SocketFolder folder_;
+  NodeFolder folder_;
+  Settings settings_;
+  NodeOptions node_options_;
+  std::recursive_mutex mutex_;  // guards the rest
+  std::optional<RestartOptions> planned_restart_;
+  unsigned unavailable_calls_ = 0;
   std::unique_ptr<Node> node_;
 };
 
@@ -158,6 +209,10 @@ void Cluster::start(const topology::InstanceKey& server) {
 
 void Cluster::set_lag(const topology::InstanceKey& replica, std::chrono::seconds lag) {
   impl_->advance(0s, [&] { impl_->world.servers[impl_->host_of(replica)].applier_lag = lag; });
+}
+
+void Cluster::restart_node(const RestartOptions& options) {
+  impl_->restart_node(options);
 }
 
 void Cluster::advance(std::chrono::milliseconds time) {

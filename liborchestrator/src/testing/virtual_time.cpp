@@ -34,8 +34,10 @@ void VirtualTime::attach() {
 }
 
 void VirtualTime::freeze() {
-  steady_origin = std::chrono::steady_clock::now();
-  host_.world.options.start = std::chrono::ceil<std::chrono::seconds>(std::chrono::system_clock::now());
+  steady_origin = std::chrono::steady_clock::now() - (has_begun ? host_.world.now : Time());
+  if (!std::exchange(has_begun, true)) {
+    host_.world.options.start = std::chrono::ceil<std::chrono::seconds>(std::chrono::system_clock::now());
+  }
   wakes_at_ = host_.world.now;  // so that the loop sets its timer again
   is_frozen = true;
 }
@@ -115,9 +117,10 @@ extern "C" std::chrono::nanoseconds::rep __wrap__ZNSt6chrono3_V212steady_clock3n
 }
 
 extern "C" std::chrono::nanoseconds::rep __wrap__ZNSt6chrono3_V212system_clock3nowEv() {
-  auto* const time = VirtualTime::of_this_thread();
-  return time == nullptr ? __real__ZNSt6chrono3_V212system_clock3nowEv()
-                         : (time->host().world.options.start.time_since_epoch() + time->elapsed()).count();
+  auto* const time = simulation::attached_time;  // a restarted node must not read an earlier time than it has stored
+  return time == nullptr || !time->has_begun
+             ? __real__ZNSt6chrono3_V212system_clock3nowEv()
+             : (time->host().world.options.start.time_since_epoch() + time->elapsed()).count();
 }
 
 // Asio uses an absolute time only to fire at once.

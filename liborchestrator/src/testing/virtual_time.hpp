@@ -40,6 +40,7 @@ class VirtualTime {
   [[nodiscard]] bool take_step();
   [[nodiscard]] const ClientHost& host() const { return host_; }
   std::chrono::steady_clock::time_point steady_origin;
+  bool has_begun = false;  // by the first freeze()
 
  private:
   struct Advance {

@@ -56,6 +56,10 @@ class Supervisor {
   // The outcomes so far and the running steps of this program's recoveries, without ids.
   [[nodiscard]] std::vector<RecoveryStep> live_steps() const;
   [[nodiscard]] std::vector<RunningOperation> running() const;
+  // The members of these clusters as readiness() lists them, without advice. A cluster is left out while its master is
+  // being replaced, and until its servers have been probed. What a failover has left of a cluster has no members.
+  [[nodiscard]] std::map<ClusterId, std::vector<MemberStatus>> settled_members(
+      const std::set<ClusterId>& clusters) const;
   // Has the operation with this Request::id undo its changes, or a drain stop after its present step. Does not wait;
   // the reason becomes the operation's message. Errors: Errc::invalid_argument if none is running; Errc::unsafe after
   // the point of no return of a takeover, the first change of a rebuild, or an interruption.

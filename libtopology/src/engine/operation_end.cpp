@@ -127,8 +127,26 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
   }
   bool is_unfinished =
       is_left || std::ranges::any_of(servers_, [](const auto& each) { return !each.second.journaled.pending.empty(); });
+  const auto conclude = [&](Report ended) {
+    ended.end = is_unfinished ? End::unfinished
+                : outcome     ? (ended.errors.empty() ? End::done : End::partial)
+                : has_committed_ || ended.errors.size() > failed_parts ? End::partial
+                : has_changed_                                         ? End::undone
+                                                                       : End::refused;
+    if (!outcome) {
+      ended.error = ended.end == End::refused ? named(outcome.error()) : outcome.error();
+      ended.message = text_of(outcome.error()) + (ended.end == End::undone ? "; all changes were undone" : "");
+    }
+    ended.message += ended.errors.empty() ? "" : ", with errors: " + join(ended.errors, "; ");
+    ended.message += is_unfinished ? "; what is left of the operation is finished or undone as soon as possible" : "";
+    return ended;
+  };
   if (!is_left) {
     takeover.reset();
+    ports.handle->outcome = conclude({.message = report.message,
+                                      .successor = report.successor,
+                                      .errors = report.errors,
+                                      .is_promoted = report.is_promoted});
     const auto saved = co_await save();
     is_unfinished = is_unfinished || !saved;
   }
@@ -140,18 +158,7 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
                            "the outcome is unknown, because this node lost its lease; check the cluster with status");
     }
   }
-  report.end = is_unfinished ? End::unfinished
-               : outcome     ? (report.errors.empty() ? End::done : End::partial)
-               : has_committed_ || report.errors.size() > failed_parts ? End::partial
-               : has_changed_                                          ? End::undone
-                                                                       : End::refused;
-  if (!outcome) {
-    report.error = report.end == End::refused ? named(outcome.error()) : outcome.error();
-    report.message = text_of(outcome.error()) + (report.end == End::undone ? "; all changes were undone" : "");
-  }
-  report.message += report.errors.empty() ? "" : ", with errors: " + join(report.errors, "; ");
-  report.message += is_unfinished ? "; what is left of the operation is finished or undone as soon as possible" : "";
-  co_return std::move(report);
+  co_return conclude(std::move(report));
 }
 
 }  // namespace topology::operations

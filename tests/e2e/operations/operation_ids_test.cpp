@@ -101,13 +101,15 @@ TEST_CASE("a switchover whose leader dies is never run twice, and its events hav
   REQUIRE(gate.is_reached());
   shop.server().kill();
   gate.open();
-  CHECK(first.get().error().is_outcome_unknown());
+  // The client repeats its request at the next leader. That undoes an interrupted switchover.
+  const bool has_switched = moment != "PreFailoverProcesses";
+  const auto answer = first.get();
+  CAPTURE(answer ? "" : answer.error().message);
+  CHECK(answer.has_value() == has_switched);
   REQUIRE(awaits(std::type_identity<orchestrator::OperationEnded>()));
-  const auto repeated = switch_over(*control, "patch");
-  const auto state = blocking(control->follow("patch")).value().state;
-  const bool has_switched = moment == "PostGracefulTakeoverProcesses";
-  CHECK(state == (moment == "PreFailoverProcesses" ? OperationState::failed : OperationState::unknown));
-  CHECK(repeated.error().is_outcome_unknown() == (state == OperationState::unknown));
+  CHECK(switch_over(*control, "patch").has_value() == has_switched);
+  CHECK(blocking(control->follow("patch")).value().state ==
+        (has_switched ? OperationState::done : OperationState::failed));
   CHECK((writable_one(shop) != 0) == has_switched);
 
   events.append_range(blocking(control->events(revision, 2s, "shop")).value().events);
@@ -115,5 +117,51 @@ TEST_CASE("a switchover whose leader dies is never run twice, and its events hav
     return std::ranges::count(events, kind, [](const auto& each) { return each.what.index(); });
   };
   CHECK(count(decltype(orchestrator::Event::what)(orchestrator::MasterChanged()).index()) == (has_switched ? 1 : 0));
-  CHECK(count(decltype(orchestrator::Event::what)(orchestrator::OperationEnded()).index()) == 1);
+  CHECK(count(decltype(orchestrator::Event::what)(orchestrator::OperationEnded()).index()) ==
+        (moment == "PreGracefulTakeoverProcesses" ? 2 : 1));
+}
+
+TEST_CASE("a client gives up a frozen leader, and completes its drain with the next one") {
+  const e2e::HookGate gate;
+  e2e::SupervisedCluster shop({}, {{"PreGracefulTakeoverProcesses", gate.hook()}},
+                              e2e::SupervisedCluster::Nodes::three);
+  auto& group = shop.group();
+  auto& leader = shop.server();
+  auto drain = std::async(std::launch::async, [&] {
+    return e2e::run(
+        {.command = {e2e::program("orchestrator-client"), "drain", shop[0].endpoint()},
+         .environment = {{"ORCHESTRATOR_API", group[0].url() + " " + group[1].url() + " " + group[2].url()}},
+         .limit = 60s});
+  });
+  REQUIRE(gate.is_reached());
+  leader.freeze();
+  gate.open();
+  const auto ended = drain.get();
+  leader.kill();
+  CAPTURE(ended.errors);
+  CHECK(ended.exit_status == 0);
+  CHECK(writable_one(shop) != 0);
+}
+
+TEST_CASE("a switchover is active until its hooks have ended, also one in the background") {
+  const e2e::HookGate gate;
+  const bool is_awaited = GENERATE(true, false);
+  auto hook = gate.hook();
+  if (!is_awaited) hook.insert(hook.size() - 2, " &");
+  e2e::SupervisedCluster shop({}, {{"PostGracefulTakeoverProcesses", hook}});
+  const auto control = orchestrator::Client::create({.urls = shop.server().url()}).value();
+  auto switchover = std::async(std::launch::async, [&] { return switch_over(*control, "patch"); });
+  REQUIRE(gate.is_reached());
+  if (!is_awaited) switchover.wait();
+  const auto answer = [&](const std::string& route) { return blocking(control->get(route)).value().body; };
+  for (const auto& route : {std::string("all-active-recoveries"), std::string("audit-recovery?activeOnly=true"),
+                            "active-cluster-recovery/" + shop[0].endpoint(),
+                            "active-cluster-recovery/" + shop[writable_one(shop)].endpoint()}) {
+    CAPTURE(route, is_awaited);
+    CHECK_THAT(answer(route), Contains(R"("PostProcessingPending":true)") && !Contains(R"("RecoveryEndTimestamp":"")"));
+  }
+  gate.open();
+  CHECK(switchover.get());
+  CHECK(support::wait_until([&] { return answer("all-active-recoveries").starts_with("[]"); }, 20s));
+  CHECK_THAT(answer("audit-recovery"), Contains(R"("PostProcessingPending":false)"));
 }

@@ -60,8 +60,8 @@ sandbox::HttpReply ask(const Caller& caller, const sandbox::HttpRequest& request
 // Without what the node writes by itself.
 e2e::KeptState state_of(const e2e::RunningServer& node) {
   auto state = e2e::kept_state(node.state_file());
-  for (const auto* table : {"instance", "cluster", "cluster_record", "cluster_master", "audit", "number", "group_node",
-                            "topology_event", "event"}) {
+  for (const auto* table : {"instance", "cluster", "cluster_record", "cluster_master", "cluster_member", "audit",
+                            "number", "group_node", "topology_event", "event"}) {
     state.erase(table);
   }
   const std::regex own_key("^key=(cluster-settings|protection|problem)/");

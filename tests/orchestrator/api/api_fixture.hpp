@@ -160,6 +160,7 @@ class StoreOfOperators : public orchestrator::api::OperatorStore {
   Outcome<std::vector<orchestrator::state::Operation>> operations(orchestrator::state::OperationQuery query) override {
     co_return state_.operations(query);
   }
+  Outcome<orchestrator::state::EventPage> present_events() override { co_return state_.present_events(); }
   Outcome<orchestrator::state::EventPage> events_after(std::uint64_t id,
                                                        std::chrono::steady_clock::time_point) override {
     co_return state_.events_after(id);
@@ -249,6 +250,8 @@ class NoOperations : public orchestrator::api::Operations {
   [[nodiscard]] topology::Result<void> abort(const std::string&, const std::string&) override {
     return topology::make_error(topology::Errc::invalid_argument, "it is not running");
   }
+  [[nodiscard]] bool leads() const override { return true; }
+  [[nodiscard]] bool has_background_hook(const std::string&) const override { return false; }
   boost::asio::awaitable<topology::Result<std::set<std::string>>> journaled_ids() override {
     co_return std::set<std::string>();
   }

@@ -50,14 +50,16 @@ TEST_CASE("a recovery has the legacy keys in the legacy order") {
         R"("RecoveryStartTimestamp":"2026-11-24 05:33:00","RecoveryEndTimestamp":"2026-11-24 05:34:00",)"
         R"("ProcessingNodeHostname":"node1","ProcessingNodeToken":"token1","Acknowledged":false,"AcknowledgedAt":"",)"
         R"("AcknowledgedBy":"","AcknowledgedComment":"","LastDetectionId":5,"RelatedRecoveryId":0,)"
-        R"("Type":"MasterRecovery","RecoveryType":"MasterRecoveryGTID"})");
+        R"("Type":"MasterRecovery","RecoveryType":"MasterRecoveryGTID","PostProcessingPending":false})");
 }
 
 TEST_CASE("a master recovery has its certificate after the legacy keys") {
   auto each = recovery();
   each.certificate = R"({"Verdict":"UNKNOWN"})";
-  CHECK_THAT(recovery_json(each, {sample::now}),
-             Contains(R"("RecoveryType":"MasterRecoveryGTID","Certificate":{"Verdict":"UNKNOWN"}})"));
+  CHECK_THAT(
+      recovery_json(each, {sample::now}),
+      Contains(
+          R"("RecoveryType":"MasterRecoveryGTID","PostProcessingPending":false,"Certificate":{"Verdict":"UNKNOWN"}})"));
 }
 
 TEST_CASE("a recovery is active while it keeps others from starting") {

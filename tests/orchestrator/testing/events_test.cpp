@@ -43,7 +43,7 @@ TEST_CASE("A failover has one event for its master and one for its end, and they
   CHECK((recoveries[0].is_successful && recoveries[0].successor == masters[0].master));
   CHECK(must(control.recovery(recoveries[0].uid)).summary.failed == cluster.server(1));
   CHECK(std::ranges::any_of(of_kind<MemberChanged>(found), [&](const MemberChanged& each) {
-    return each.server == cluster.server(1) && !each.is_reachable && !each.is_member;
+    return each.server == cluster.server(1) && !each.is_reachable && each.role == MemberChanged::Role::old_master;
   }));
   for (std::size_t at = 0; at < found.events.size(); ++at) {
     CHECK(must(control.events(found.events[at].revision, 0s, filter)).events.size() == found.events.size() - at - 1);
@@ -72,7 +72,33 @@ TEST_CASE("A switchover has one event for its master and one for its operation")
   REQUIRE(of_kind<OperationEnded>(found).size() == 1);
   CHECK(of_kind<OperationEnded>(found)[0].id == "patch-17");
   CHECK(of_kind<OperationEnded>(found)[0].state == OperationState::done);
-  CHECK(std::ranges::count(found.events, "shop", &Event::cluster_alias) > 2);
+  CHECK(std::ranges::count(found.events, "shop", &Event::cluster_alias) == std::ssize(found.events));
+
+  std::set<topology::InstanceKey> writers{cluster.server(1)};
+  for (const auto& each : of_kind<MemberChanged>(found)) {
+    CHECK(each.is_member);
+    writers.erase(each.server);
+    if (!each.is_read_only) writers.insert(each.server);
+    CHECK(writers.size() <= 1);
+  }
+  CHECK(writers == std::set{*report.successor});
+}
+
+TEST_CASE("The event of a drain precedes its end") {
+  Cluster cluster(logged());
+  const auto start = must(cluster.control().events("", 0s)).revision;
+  const auto drained = cluster.server(GENERATE(1UZ, 3UZ));
+  must(cluster.control().drain({drained}));
+  const auto found = must(cluster.control().events(start, 0s));
+  CHECK(std::holds_alternative<OperationEnded>(found.events.at(found.events.size() - 1).what));
+  CHECK(std::ranges::any_of(of_kind<MemberChanged>(found), [&](const MemberChanged& each) {
+    return each.server == drained && each.state == MemberChanged::State::drained;
+  }));
+
+  must(cluster.control().undrain({drained}));
+  CHECK(std::ranges::any_of(
+      of_kind<MemberChanged>(must(cluster.control().events(found.revision, 0s))),
+      [&](const auto& each) { return each.server == drained && each.state == MemberChanged::State::ok; }));
 }
 
 TEST_CASE("A revision that the group has not given is an error, not a silent gap") {

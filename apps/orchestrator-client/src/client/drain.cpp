@@ -29,6 +29,7 @@ ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction
   wanted.timeout = std::max(seconds(1), std::chrono::floor<seconds>(options.recovery_timeout));
   const Progress progress(options, show);
   wanted.tag = progress.tag();
+  if (!options.dry_run) wanted.id = wanted.tag;
   const bool drains = direction == Direction::drain;
   if (const auto& site = options.data_center; !site.empty()) {
     return blocking(drains ? in.api->drain_data_center(site, wanted) : in.api->undrain_data_center(site, wanted));

@@ -21,6 +21,7 @@ Wanted with_options(Wanted wanted, const Options& options, const std::optional<P
     if (!options.channel.empty()) wanted.channel = options.channel;
   }
   if (progress) wanted.tag = progress->tag();
+  if (!options.dry_run) wanted.id = new_request_id();
   return wanted;
 }
 

@@ -14,15 +14,15 @@ constexpr std::chrono::milliseconds first_poll{1000};
 constexpr std::chrono::milliseconds poll_interval{300};
 constexpr std::chrono::milliseconds poll_timeout{1000};
 
-std::string random_tag() {
+}  // namespace
+
+std::string new_request_id() {
   std::random_device random;
   return "client-" + std::to_string(random()) + "-" + std::to_string(random());
 }
 
-}  // namespace
-
 Progress::Progress(const Options& options, const Warn& show)
-    : tag_(random_tag()), thread_([this, &options, &show] { poll(options, show); }) {}
+    : tag_(new_request_id()), thread_([this, &options, &show] { poll(options, show); }) {}
 
 Progress::~Progress() {
   finish_.set_value();

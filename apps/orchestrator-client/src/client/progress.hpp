@@ -9,6 +9,8 @@
 
 namespace orchestrator::client {
 
+[[nodiscard]] std::string new_request_id();
+
 // From a second after its construction on, polls running-operations on a thread of its own and passes each new step
 // of the operation named tag() to `show`. Failed polls are ignored. The destructor waits for a poll, two seconds at
 // most. The options and `show` outlive it.

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "api/cluster_health.hpp"
+#include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -25,6 +26,17 @@ std::set<topology::ClusterIndex> affected_clusters(const Call& call, const Serve
     }
   }
   return clusters;
+}
+
+// The GTIDs that the server itself has issued. A rebuild would destroy those that its master lacks.
+std::string own_gtids(const topology::Instance& server) {
+  const bool is_mariadb = server.version.is_mariadb();
+  const auto mark = is_mariadb ? "-" + std::to_string(server.server_id) + "-" : server.server_uuid;
+  std::string own;
+  for (const auto each : words_of(is_mariadb ? server.gtid_binlog_state : server.executed_gtid_set, ",\n")) {
+    own += each.contains(mark) ? each : "";
+  }
+  return own;
 }
 
 // The leader keeps trying to rejoin an old master, also one that needs a rebuild. An attempt is short.
@@ -49,6 +61,8 @@ std::string topology_version(const Call& call, const Servers& servers) {
       shape += "\n" + node.key().to_string() + (node.observation->check.last_check_valid ? " up " : " down ");
       if (const auto* const instance = node.instance()) {
         shape += instance->server_uuid + (instance->read_only ? " ro" : " rw");
+        const bool takes_writes = !instance->read_only && !node.replicas.empty();
+        shape += std::ranges::contains(servers, node.key()) && !takes_writes ? own_gtids(*instance) : "";
         for (const auto& channel : instance->channels) {
           shape += " " + channel.source.to_string() + (channel.is_replicating() ? "+" : "-");
         }

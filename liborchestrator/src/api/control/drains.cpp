@@ -21,6 +21,7 @@
 namespace orchestrator::api::control {
 
 namespace asio = boost::asio;
+using topology::Errc;
 using topology::supervisor::DrainRequest;
 
 namespace {
@@ -156,7 +157,7 @@ asio::awaitable<topology::Result<void>> prepare_detachment(const ApiServices& se
     const auto stored = co_await services.operators.apply(std::move(commands));
     failure = stored ? "" : stored.error().message();
   }
-  co_return failure.empty() ? topology::Result<void>() : topology::make_error(topology::Errc::busy, failure);
+  co_return failure.empty() ? topology::Result<void>() : topology::make_error(Errc::busy, failure);
 }
 
 std::vector<state::Command> drain_audit(const Call& call, const DrainRequest& request,
@@ -201,7 +202,11 @@ asio::awaitable<Reply> carry_out_drain(const Call& call, DrainRequest request, O
                            : retires       ? "The servers are retired"
                                            : "The servers are in service");
   if (!failure.empty()) {
-    reply = Reply::failure(has_acted ? ControlErrc::failed : ControlErrc::refused, failure);
+    // An abort may have come during a wait, after steps of an earlier request.
+    reply = Reply::failure(!options.dry_run && !services.operations.leads()    ? ControlErrc::outcome_unknown
+                           : has_acted || result->error.code == Errc::canceled ? ControlErrc::failed
+                                                                               : ControlErrc::refused,
+                           failure);
     reply.refusal = result->error.refusal;
   }
   reply.details = reply.report = wire::json_of(report);
@@ -210,14 +215,14 @@ asio::awaitable<Reply> carry_out_drain(const Call& call, DrainRequest request, O
 }
 
 asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext context, DrainRequest::Kind kind) {
-  OperationRecord record(services, context);
+  OperationRecord record(services, context, OperationRecord::Kind::drain);
   if (auto earlier = co_await record.join()) {
     co_return std::move(*earlier);
   }
   DrainRequest request;
   request.kind = kind;
   request.requested_by = context.user;
-  request.is_wanted = context.request.peer.is_there;
+  request.is_wanted = record.is_wanted();
   for (const auto& rejected :
        {read_drained_servers(Call(services), context, request), read_drain_options(context, request.options)}) {
     if (rejected) {

@@ -30,6 +30,7 @@ void write_subject(JsonWriter& out, const state::Event& event) {
       out.key("kind").text("member-changed").key("isMember").boolean(event.is_member);
       out.key("isReachable").boolean(event.status.reachable).key("isReadOnly").boolean(event.status.read_only);
       out.key("isReplicating").boolean(event.status.replicating);
+      if (!event.outcome.empty()) out.key("role").text(event.subject).key("state").text(event.outcome);
       return write_other(out, "source", event);
     case state::EventKind::recovery_ended:
       out.key("kind").text("recovery-ended").key("uid").text(event.subject);
@@ -71,20 +72,28 @@ boost::asio::awaitable<Reply> await_events(const ApiServices& services, RequestC
   }
   const auto& revision = query_value(context, "revision");
   std::uint64_t after = std::numeric_limits<std::int64_t>::max();
-  if (!revision.empty() &&
+  const bool wants_state = revision == present_revision;
+  if (!revision.empty() && !wants_state &&
       std::from_chars(revision.data(), revision.data() + revision.size(), after).ec != std::errc()) {
     co_return Reply::invalid("the revision is not one that this route has returned");
   }
   const auto wait = std::min<std::uint64_t>(id_of(query_value(context, "wait")).value_or(0), longest_wait.count());
   const auto deadline = steady_clock::now() + std::chrono::milliseconds(wait);
   while (true) {
-    auto page = co_await services.operators.events_after(after, deadline);
+    auto page =
+        co_await (wants_state ? services.operators.present_events() : services.operators.events_after(after, deadline));
     if (!page) {
       co_return page.error().code == state::Errc::group_too_old ? Reply::unconfirmed(page.error())
                                                                 : Reply::unavailable(page.error());
     }
     if (revision.empty()) co_return events_reply(services, {}, page->latest);
     auto& events = page->events;
+    const auto is_of_other_cluster = [&](const state::Event& each) { return cluster && each.cluster_id != cluster; };
+    if (wants_state) {
+      std::erase_if(events, is_of_other_cluster);
+      for (auto& each : events) each.at = topology::supervisor::stored_now();
+      co_return events_reply(services, events, page->latest);
+    }
     const auto mark = revision.find('@');
     if (after > page->latest || (!events.empty() && events.front().id != after + 1) ||
         (mark == std::string::npos ? "" : revision.substr(mark + 1)) != services.restoration()) {
@@ -92,7 +101,7 @@ boost::asio::awaitable<Reply> await_events(const ApiServices& services, RequestC
                                "The events after this revision are not kept; begin without one");
     }
     after = events.empty() ? after : events.back().id;
-    std::erase_if(events, [&](const state::Event& each) { return cluster && each.cluster_id != cluster; });
+    std::erase_if(events, is_of_other_cluster);
     if (!events.empty() || (after == page->latest && steady_clock::now() >= deadline)) {
       co_return events_reply(services, events, after);
     }

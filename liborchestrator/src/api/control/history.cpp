@@ -8,6 +8,7 @@
 #include "api/recorded_cluster.hpp"
 #include "api/recovery_json.hpp"
 #include "api/request_values.hpp"
+#include "topology/recovery/report.hpp"
 
 namespace orchestrator::api::control {
 
@@ -29,23 +30,52 @@ void add_failed_hooks(state::Recovery& recovery, const std::vector<state::Recove
   }
 }
 
+bool has_unfinished_hooks(const std::vector<state::RecoveryStep>& steps) {
+  const auto last =
+      std::ranges::find_last(steps, to_string(topology::recovery::Step::post_hooks), &state::RecoveryStep::name);
+  return !last.empty() && last.front().phase == "begins";
+}
+
+// A recovery counts as running until its hooks have ended, for at most a day after its own end.
 asio::awaitable<Reply> list_recoveries(const ApiServices& services, state::RecoveryQuery query) {
-  auto found = co_await services.operators.recoveries(std::move(query));
-  const Call call(services);
+  const auto oldest = topology::supervisor::stored_now() - std::chrono::days(1);
+  const bool is_active_only = query.stage == state::RecoveryStage::running;
+  auto found = co_await services.operators.recoveries(query);
+  if (found && is_active_only && query.page.skipped == 0) {
+    query.stage = state::RecoveryStage::ended;
+    query.ended_since = oldest;
+    query.page.size = 100;
+    const auto ended = co_await services.operators.recoveries(std::move(query));
+    if (!ended) {
+      co_return Reply::unavailable(ended.error());
+    }
+    // One that has ended between the two readings is in both.
+    std::erase_if(*found,
+                  [&](const auto& each) { return std::ranges::contains(*ended, each.id, &state::Recovery::id); });
+    found->append_range(*ended);
+  }
   if (!found) {
     co_return Reply::unavailable(found.error());
   }
+  const Call call(services);
+  RecoveryView view{
+      call.view.now, call.settings->recovery_block,
+      call.settings->serves_kubernetes_operator ? RecoveryView::Times::rfc3339 : RecoveryView::Times::sql};
   for (auto& recovery : *found) {
-    auto uid = recovery.uid;
-    const auto steps = co_await services.operators.recovery_steps(std::move(uid));
+    const auto steps = co_await services.operators.recovery_steps(recovery.uid);
     if (!steps) {
       co_return Reply::unavailable(steps.error());
     }
     add_failed_hooks(recovery, *steps);
+    if (recovery.ended_at >= oldest &&
+        (has_unfinished_hooks(*steps) || services.operations.has_background_hook(recovery.uid))) {
+      view.with_hooks.insert(recovery.uid);
+    }
   }
-  const auto times =
-      call.settings->serves_kubernetes_operator ? RecoveryView::Times::rfc3339 : RecoveryView::Times::sql;
-  co_return Reply::data(recoveries_json(*found, {call.view.now, call.settings->recovery_block, times}));
+  std::erase_if(*found, [&](const state::Recovery& each) {
+    return is_active_only && !each.is_running() && !view.with_hooks.contains(each.uid);
+  });
+  co_return Reply::data(recoveries_json(*found, view));
 }
 
 // Of the cluster that the path means.

@@ -15,6 +15,12 @@ namespace {
 
 using Running = std::vector<topology::supervisor::RunningOperation>;
 
+// An interrupted drain runs again when its request is repeated.
+bool has_final_state(const state::Operation& operation, const ApiServices& services) {
+  return operation.has_ended() && (operation.outcome != to_string(OperationState::unknown) ||
+                                   !services.operation_ids->locked.contains(operation.id));
+}
+
 // Leaves the object open.
 void write_operation(JsonWriter& out, const Call& call, const state::Operation& operation, const Running& running) {
   const auto clusters = call.topology->clusters();
@@ -23,10 +29,11 @@ void write_operation(JsonWriter& out, const Call& call, const state::Operation& 
   wire::write(out.key("key"), operation.key);
   out.key("clusterAlias").text(cluster == clusters.end() ? "" : cluster->alias);
   out.key("requestedBy").text(operation.requested_by).key("begunAt").text(topology::rfc3339(operation.begun_at));
-  out.key("endedAt").text(operation.has_ended() ? topology::rfc3339(operation.ended_at) : "");
-  out.key("state").text(operation.has_ended() ? operation.outcome : to_string(OperationState::running));
-  out.key("message").text(operation.message);
   const auto live = std::ranges::find(running, operation.id, [](const auto& each) { return each.request.id; });
+  const bool has_ended = has_final_state(operation, call.services);
+  out.key("endedAt").text(has_ended ? topology::rfc3339(operation.ended_at) : "");
+  out.key("state").text(has_ended ? operation.outcome : to_string(OperationState::running));
+  out.key("message").text(has_ended ? operation.message : "");
   wire::write(out.key("steps"), live == running.end() ? std::vector<topology::recovery::StepReport>() : live->steps);
 }
 
@@ -86,7 +93,8 @@ boost::asio::awaitable<Reply> abort_operation(const ApiServices& services, Reque
   const auto found = co_await named_operation(services, context);
   if (const auto* const failure = std::get_if<Reply>(&found)) co_return *failure;
   const auto& operation = std::get<state::Operation>(found);
-  if (operation.has_ended()) co_return Reply::done("The operation has ended already: " + operation.outcome);
+  if (has_final_state(operation, services))
+    co_return Reply::done("The operation has ended already: " + operation.outcome);
   const auto reason = context.user.empty() ? "aborted by an operator" : "aborted by " + context.user;
   if (const auto aborted = services.operations.abort(operation.id, reason); !aborted) {
     co_return Reply::failure(ControlErrc::refused, "Cannot abort " + operation.name + ": " + aborted.error().context);

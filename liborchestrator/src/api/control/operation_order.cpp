@@ -196,7 +196,6 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
   }
   OperationOrder order{&row, {row.name, *instance}};
   order.request.requested_by = context.user;
-  order.request.is_wanted = context.request.peer.is_there;
   if (path.has("designatedHost")) {
     const auto destination = known_instance(call, context, "designatedHost", "designatedPort");
     if (!destination && row.kind == operations::Kind::takeover) {
@@ -228,6 +227,7 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
 boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& services, OperationOrder order,
                                                         OperationRecord& record) {
   const Call before(services, order.request.requested_by);
+  order.request.is_wanted = record.is_wanted();
   const bool changes = order.mode == RunMode::carry_out && order.row->changes_servers();
   if (changes) {
     if (const auto begun = co_await record.begin(before, order.request.operation, order.request.instance); !begun) {

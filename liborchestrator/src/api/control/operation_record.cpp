@@ -51,8 +51,8 @@ Reply reply_of(const state::Operation& ended) {
 
 }  // namespace
 
-OperationRecord::OperationRecord(const ApiServices& services, const RequestContext& context)
-    : services_(services), context_(context), id_(query_value(context, "id")) {
+OperationRecord::OperationRecord(const ApiServices& services, const RequestContext& context, Kind kind)
+    : services_(services), context_(context), kind_(kind), id_(query_value(context, "id")) {
   const auto is_dry_run = is_set(context.request.query, "dry-run");
   is_chosen_ = !id_.empty() && is_dry_run && !*is_dry_run;
   if (!is_chosen_) id_ = new_random_text().substr(0, 16);
@@ -82,6 +82,9 @@ asio::awaitable<std::optional<Reply>> OperationRecord::join() {
     } else if (found->front().request != arguments_of(context_) ||
                !may_see_cluster(Call(services_), context_, found->front().cluster_id)) {
       co_return Reply::invalid("the id " + id_ + " belongs to another request; nothing was done");
+    } else if (kind_ == Kind::drain && found->front().outcome == to_string(OperationState::unknown)) {
+      continues_ = true;
+      if (is_locked_) co_return std::nullopt;
     } else if (found->front().has_ended()) {
       co_return reply_of(found->front());
     }
@@ -102,7 +105,8 @@ asio::awaitable<topology::Result<void>> OperationRecord::begin(const Call& call,
                              .key = std::move(instance),
                              .requested_by = topology::log_text(context_.user),
                              .request = arguments_of(context_),
-                             .begun_at = request_time(call)};
+                             .begun_at = request_time(call),
+                             .error = std::string(kind_ == Kind::drain ? "" : name_of(ControlErrc::unavailable))};
   if (const auto index = call.topology->find(operation.key)) {
     operation.cluster_id = call.topology->cluster(owning_cluster(call, call.topology->node(*index).cluster)).id;
   }
@@ -115,22 +119,24 @@ asio::awaitable<topology::Result<void>> OperationRecord::begin(const Call& call,
 
 asio::awaitable<void> OperationRecord::end(Reply reply, std::vector<state::Command> audit) {
   bool has_ended = has_begun_;
-  if (has_ended && reply.error == ControlErrc::outcome_unknown) {
+  if (has_ended && reply.error == ControlErrc::outcome_unknown && kind_ == Kind::operation) {
     const auto journaled = co_await services_.operations.journaled_ids();
     has_ended = journaled && !journaled->contains(id_);
-  }
-  if (!has_ended) {
-    if (!audit.empty()) std::ignore = co_await services_.operators.apply(std::move(audit));
-    co_return;
+    reply.error = ControlErrc::failed;
   }
   auto ended = state::ended_operation(id_, reply.error, reply.message.value_or(""));
   if (reply.error && reply.error != ControlErrc::outcome_unknown && ids_->aborted.contains(id_)) {
     ended.outcome = to_string(OperationState::aborted);
   }
+  // The earlier steps of an interrupted drain remain, so a refusal of its repetition is not its end.
+  if (!has_ended || (continues_ && ended.outcome == to_string(OperationState::refused))) {
+    if (!audit.empty()) std::ignore = co_await services_.operators.apply(std::move(audit));
+    co_return;
+  }
   ended.refusal = std::move(reply.refusal);
   ended.has_errors = reply.has_errors;
   ended.report = std::move(reply.report);
-  audit.emplace_back(state::RecordOperation{ended});
+  audit.append_range(commands_to_end(ended));
   const auto stored = co_await services_.operators.apply(audit);
   if (!stored && stored.error().code == state::Errc::invalid_argument) {  // a text is too long, or not UTF-8
     ended.message = topology::log_text(ended.message);

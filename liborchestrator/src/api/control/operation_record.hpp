@@ -12,8 +12,11 @@ namespace orchestrator::api {
 // Belongs to one request; call its functions in their order. The services outlive it.
 class OperationRecord {
  public:
+  // A drain has no journal: if the leader is lost, a repetition of the request continues it.
+  enum class Kind { operation, drain };
+
   // Takes the id from the query, or makes one. A dry run has no record.
-  OperationRecord(const ApiServices& services, const RequestContext& context);
+  OperationRecord(const ApiServices& services, const RequestContext& context, Kind kind = Kind::operation);
   OperationRecord(const OperationRecord&) = delete;
   OperationRecord& operator=(const OperationRecord&) = delete;
   ~OperationRecord();
@@ -29,17 +32,24 @@ class OperationRecord {
   // "" without a record.
   [[nodiscard]] std::string id() const { return has_begun_ ? id_ : ""; }
 
+  // For Request::is_wanted. A request with an id of its own does not end with its caller.
+  [[nodiscard]] std::function<bool()> is_wanted() const {
+    return is_chosen_ ? nullptr : context_.request.peer.is_there;
+  }
+
   // Stores the reply with the audit entries. An operation that the leader resumes stays open.
   [[nodiscard]] boost::asio::awaitable<void> end(Reply reply, std::vector<state::Command> audit);
 
  private:
   const ApiServices& services_;
   const RequestContext& context_;
+  const Kind kind_;
   const std::shared_ptr<ApiServices::OperationIds> ids_ = services_.operation_ids;
   std::string id_;
   bool is_chosen_ = false;
   bool is_locked_ = false;
   bool has_begun_ = false;
+  bool continues_ = false;  // an interrupted drain
 };
 
 // Whether the caller's token covers the cluster. A limited token covers none that is no longer known.

@@ -119,7 +119,7 @@ inline constexpr auto route_descriptions = [] {
       {recovery, "audit-recovery-steps", "Bare: the steps of a recovery"},
       {recovery, "audit-failure-detection",
        "Bare: detected failures. `RelatedRecoveryId` is the latest completed recovery, or 0."},
-      {recovery, "all-active-recoveries active-cluster-recovery", "Bare: the running recoveries"},
+      {recovery, "all-active-recoveries active-cluster-recovery", "Bare: the recoveries that run, or whose hooks do"},
       {recovery, "recently-active-cluster-recovery recently-active-instance-recovery",
        "Bare: the recoveries of the last 5 minutes in the cluster, or that promoted the instance"},
       {recovery, "blocked-recoveries", "Bare: the blocked recoveries, each with the one that blocks it"},

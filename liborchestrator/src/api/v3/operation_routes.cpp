@@ -114,6 +114,9 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
     co_return api::problem_of(503, api::Reply::unavailable(answer.error()));
   }
   auto reply = answer->full_reply();
+  if (reply.error == ControlErrc::outcome_unknown && !services.operations.leads()) {
+    reply.report.clear();  // the next leader has the answer; see client::must_repeat()
+  }
   if (order->mode == api::RunMode::dry_run && !reply.error) {
     const auto& successor = answer->result.report.successor;
     reply.topology_version =

@@ -12,6 +12,7 @@ export interface Resource<T> {
 // Changes may come many times a second, and large answers cost both sides time.
 const shortestPauseMilliseconds = 500;
 const pauseByDuration = 3;
+const longestPauseMilliseconds = 2_000;
 const pauseAfterErrorMilliseconds = 2_000;
 
 // After which changes an answer may be another one.
@@ -89,7 +90,8 @@ class Loader<T> {
     );
     this.isLoading = false;
     const duration = performance.now() - begun;
-    this.earliest = begun + (next.error ? pauseAfterErrorMilliseconds : Math.max(shortestPauseMilliseconds, pauseByDuration * duration));
+    const interval = Math.min(pauseByDuration * duration, duration + longestPauseMilliseconds);
+    this.earliest = begun + (next.error ? pauseAfterErrorMilliseconds : Math.max(shortestPauseMilliseconds, interval));
     if (!this.isOver) this.show(next);
     if (this.wants !== answered || next.error) this.want();
   }

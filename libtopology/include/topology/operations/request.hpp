@@ -200,6 +200,10 @@ struct Report {
 
   std::string topology_version{};  // of a dry run through orchestrator::Control; see Request::expected_topology
 
+  // A takeover has succeeded once its successor takes writes, even if a replica could not follow.
+  [[nodiscard]] bool has_succeeded() const noexcept {
+    return end == End::done || (is_promoted && (end == End::partial || !error.code));
+  }
   // Whether it has taken effect, or may have, and parts of it have failed.
   [[nodiscard]] bool has_errors() const noexcept {
     return end == End::partial || end == End::unfinished || (end == End::done && !errors.empty());

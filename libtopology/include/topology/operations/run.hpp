@@ -94,6 +94,7 @@ struct Handle {
   std::vector<recovery::StepReport> steps{};  // so far
   std::set<InstanceKey> stopped_replicas{};   // from just before it stops or moves one, until both threads run again
   std::string abort_reason{};                 // if an operator has canceled it
+  std::optional<Report> outcome{};            // without statements and steps; set before the last call of Ports::save
 };
 
 // Each may be empty.

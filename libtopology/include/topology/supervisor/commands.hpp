@@ -3,6 +3,7 @@
 
 #include <variant>
 
+#include "topology/enum_names.hpp"
 #include "topology/supervisor/records.hpp"
 
 namespace topology::supervisor {
@@ -78,9 +79,23 @@ struct SaveClusterRecord {
   std::string text{};
 };
 
+// How the operation with this Request::id has ended, for a later leader. It is stored together with the end of the
+// journal. A store that keeps no records of operations ignores it.
+struct SaveOutcome {
+  enum class Kind : std::uint8_t { done, refused, failed };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, done, refused, failed)
+
+  std::string id{};
+  Kind kind = Kind::failed;
+  std::string message{};
+  bool has_errors = false;
+  std::optional<InstanceKey> promoted{};
+};
+
 // Stored by number in LocalStore: only append.
-using Command = std::variant<BeginDowntime, EndDowntime, SwitchRecoveries, RegisterDetection, ClaimRecovery,
-                             UpdateRecovery, RecordRecoveryStep, AcknowledgeRecoveries, SaveJournal, SaveClusterRecord>;
+using Command =
+    std::variant<BeginDowntime, EndDowntime, SwitchRecoveries, RegisterDetection, ClaimRecovery, UpdateRecovery,
+                 RecordRecoveryStep, AcknowledgeRecoveries, SaveJournal, SaveClusterRecord, SaveOutcome>;
 
 // Encoded as these numbers; never renumber.
 enum class Outcome : std::uint8_t {

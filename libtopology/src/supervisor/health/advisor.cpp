@@ -6,6 +6,7 @@
 #include "core/error_numbers.hpp"
 #include "core/format.hpp"
 #include "core/pause.hpp"
+#include "policy/absent_members.hpp"
 #include "policy/members.hpp"
 #include "policy/overdue_probe.hpp"
 #include "policy/readiness_action.hpp"
@@ -86,16 +87,11 @@ bool has_outdated_probe(const DeposedMaster& old_master, Context& context, const
           is_overdue(*latest, context.policy.analysis.view.poll_interval, view.now));
 }
 
-struct OldMasters {
-  std::map<ClusterIndex, std::vector<InstanceKey>> by_cluster;  // of the successor
-  std::set<InstanceKey> outdated;
-};
-
 OldMasters find_old_masters(Context& context, const FleetView& view) {
   OldMasters found;
   for (const auto& each : context.fence_list->all()) {
     if (const auto index = view.topology->find(each.successor); index && each.is_replaced) {
-      found.by_cluster[view.topology->node(*index).cluster].push_back(each.key);
+      found.by_cluster[view.topology->cluster_of(view.topology->node(*index)).id].push_back(each.key);
     }
     if (has_outdated_probe(each, context, view)) {
       found.outdated.insert(each.key);
@@ -272,10 +268,42 @@ void Advisor::mark_rebuilds(std::vector<MemberStatus>& members) const {
   }
 }
 
+std::vector<MemberStatus> Advisor::assess(const Cluster& cluster, const OldMasters& old_masters,
+                                          const FleetView& view) const {
+  auto limits = context_.policy.analysis.view;
+  limits.reasonable_lag = context_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
+  const auto own = old_masters.by_cluster.find(cluster.id);
+  auto members = members_of(cluster, own == old_masters.by_cluster.end() ? std::span<const InstanceKey>() : own->second,
+                            view, limits);
+  mark_rebuilds(members);
+  mark_outdated(members, old_masters.outdated);
+  return members;
+}
+
+std::map<ClusterId, std::vector<MemberStatus>> Advisor::settled_members(const std::set<ClusterId>& clusters) const {
+  std::map<ClusterId, std::vector<MemberStatus>> found;
+  if (context_.is_stopped) {
+    return found;
+  }
+  const auto view = context_.view();
+  const auto old_masters = find_old_masters(context_, view);
+  for (const auto& cluster : view.topology->clusters()) {
+    const auto is_unsettled = [&](NodeIndex index) {
+      const auto& node = view.topology->node(index);
+      return node.observation->check.last_checked == SystemTime() || context_.jobs->takes_over(node.key());
+    };
+    if (clusters.contains(cluster.id) && !context_.activities.must_wait(Work::member_events, cluster.id) &&
+        std::ranges::none_of(cluster.members, is_unsettled)) {
+      found[cluster.id] = is_remnant(cluster, view) ? std::vector<MemberStatus>() : assess(cluster, old_masters, view);
+    }
+  }
+  return found;
+}
+
 asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters, Asker asker) {
   const auto view = context_.view();
   const auto& topology = *view.topology;
-  auto old_masters = find_old_masters(context_, view);
+  const auto old_masters = find_old_masters(context_, view);
   std::erase_if(entries_, [oldest = Clock::now() - 1h](const auto& each) { return each.second->since < oldest; });
   std::vector<std::pair<ClusterReadiness*, EntryPtr>> asked;
   for (auto& each : clusters) {
@@ -285,12 +313,7 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     }
     const auto& master = topology.node(*index);
     const auto& cluster = topology.cluster_of(master);
-    auto limits = context_.policy.analysis.view;
-    limits.reasonable_lag =
-        context_.policy.analysis.settings_of(cluster).reasonable_lag.value_or(limits.reasonable_lag);
-    each.members = members_of(cluster, old_masters.by_cluster[master.cluster], view, limits);
-    mark_rebuilds(each.members);
-    mark_outdated(each.members, old_masters.outdated);
+    each.members = assess(cluster, old_masters, view);
     const auto* const writer = serving_master(topology, cluster);
     const bool can_start_replica =
         master.observation->check.last_check_valid && std::ranges::any_of(each.members, is_stopped_replica);

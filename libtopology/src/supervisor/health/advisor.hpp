@@ -11,6 +11,11 @@
 
 namespace topology::supervisor {
 
+struct OldMasters {
+  std::map<ClusterId, std::vector<InstanceKey>> by_cluster;  // of the successor
+  std::set<InstanceKey> outdated;
+};
+
 // The checks log in to the servers. Their answers are therefore kept while the cluster stays as it is, and longer each
 // time that they come out the same. Belongs to one term of leadership, and is confined to one executor.
 class Advisor : public std::enable_shared_from_this<Advisor> {
@@ -28,6 +33,8 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
   // Fills in ClusterReadiness::members and takeover_blockers, and adds recoveries and takeovers to the plan.
   [[nodiscard]] boost::asio::awaitable<void> complete(std::vector<ClusterReadiness>& clusters, Asker asker);
   void forget() noexcept { entries_.clear(); }
+  [[nodiscard]] std::map<ClusterId, std::vector<MemberStatus>> settled_members(
+      const std::set<ClusterId>& clusters) const;
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -60,6 +67,8 @@ class Advisor : public std::enable_shared_from_this<Advisor> {
   static boost::asio::awaitable<void> work(std::shared_ptr<Advisor> self);
   [[nodiscard]] boost::asio::awaitable<Advice> advise(MemberStatus member, InstanceKey master);
   void mark_rebuilds(std::vector<MemberStatus>& members) const;
+  [[nodiscard]] std::vector<MemberStatus> assess(const Cluster& cluster, const OldMasters& old_masters,
+                                                 const FleetView& view) const;
   static void fill_in(ClusterReadiness& cluster, const Answers& answers);
 
   std::shared_ptr<PlannedOperations> operations_;

@@ -17,6 +17,7 @@
 #include "supervisor/operations/takeover_record.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
+#include "topology/text.hpp"
 
 namespace topology::supervisor {
 
@@ -106,6 +107,25 @@ Result<void> check_same_term(const InstanceKey& server, const recovery::WriteTer
   }
   return refusal(Refusal::busy, "{} has been made writable while this command waited; check the cluster with status",
                  now->writer);
+}
+
+SaveOutcome outcome_of(const std::string& id, const operations::Report& report) {
+  using enum SaveOutcome::Kind;
+  return {.id = id,
+          .kind = report.has_succeeded()                   ? done
+                  : report.end == operations::End::refused ? refused
+                                                           : failed,
+          .message = log_text(report.message),
+          .has_errors = report.has_errors(),
+          .promoted = report.is_promoted ? report.successor : std::nullopt};
+}
+
+// For the time in which an operation has changed a server, and has nothing to undo or to finish.
+SaveOutcome interrupted(const std::string& id) {
+  return {.id = id,
+          .message =
+              "the leader changed during the operation, and its changes until then remain; check the cluster "
+              "with status"};
 }
 
 void unlock(PlannedJob& job) {
@@ -218,7 +238,14 @@ void PlannedOperations::spawn(const JobPtr& job) {
 
 // The job is about to change a server. Undoing an interrupted operation there later would undo this one.
 asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
-  const auto others = std::exchange(job.supersedes, false) ? jobs_ : std::list<JobPtr>();
+  const bool is_first_change = std::exchange(job.supersedes, false);
+  // Without a journal, a later leader would conclude that nothing has been changed.
+  if (is_first_change && !job.stored.id.empty() && job.stored.journal.empty() && !job.lease.is_lost()) {
+    if (const auto stored = co_await context_.store.apply({interrupted(job.stored.id)}); !stored) {
+      co_return false;
+    }
+  }
+  const auto others = is_first_change ? jobs_ : std::list<JobPtr>();
   for (const auto& other : others) {
     const auto is_taken = [&](const InstanceKey& key) { return job.locks.exclusive.contains(key); };
     if (other->stage == Job::Stage::interrupted && std::ranges::any_of(other->locks.exclusive, is_taken) &&
@@ -253,6 +280,12 @@ asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string jour
   }
   auto next = job.stored;
   next.journal = std::move(journal);
+  // What a takeover leaves to be done on a replica does not change its outcome.
+  const auto& outcome = job.handle->outcome;
+  if (!next.id.empty() && (next.journal.empty() || (outcome && outcome->has_succeeded()))) {
+    commands->emplace_back(outcome ? outcome_of(next.id, *outcome) : interrupted(next.id));
+    next.id = next.journal.empty() ? next.id : "";
+  }
   if (!next.journal.empty()) {
     commands->emplace_back(SaveJournal{job.uid, stored::to_text(next)});
   }
@@ -285,6 +318,7 @@ asio::awaitable<operations::Report> PlannedOperations::perform(Job& job, operati
   const auto topology = context_.discovery.topology();
   job.locks.exclusive.merge(locks_of(request, *topology).exclusive);
   job.handle->steps.clear();
+  job.handle->outcome.reset();
   report = co_await operations::run(std::move(request), topology, std::move(options), std::move(ports));
   co_return report;
 }
@@ -428,15 +462,20 @@ PlannedOperations::Task PlannedOperations::abandon(JobPtr job, std::string reaso
   jobs_.remove(job);
   context_.log.warning({.instance = job->request.instance.to_string()}, "the interrupted {} of {} is left as it is: {}",
                        job->request.operation, job->request.instance, reason);
-  context_.events.on_interruption_ended(
-      job->request,
-      {.end = operations::End::unfinished, .message = "it was interrupted, and is left as it is: " + reason});
+  const operations::Report report{.end = operations::End::partial,
+                                  .message = "it was interrupted, and is left as it is: " + reason};
   auto commands = co_await commands_to_end_journal(context_.store, job->uid);
   if (!commands) {
     is_loaded_ = false;
     co_return;
   }
+  if (!job->stored.id.empty()) {
+    commands->emplace_back(outcome_of(job->stored.id, report));
+  }
   const auto deleted = co_await context_.store.apply(std::move(*commands));
+  if (deleted) {
+    context_.events.on_interruption_ended(job->request, report);
+  }
   is_loaded_ = is_loaded_ && deleted.has_value();
 }
 

@@ -186,6 +186,8 @@ asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
 
 asio::awaitable<Result<void>> TakeoverRecord::publish(InstanceKey successor) {
   active_.record_takeover(finding_, successor);
+  // Its latest probe may be older than the fence, and would show two writers.
+  context_.discovery.amend(finding_.key, [](Instance& old_master) { old_master.read_only = true; });
   auto published = Result<void>();
   if (context_.publish && !context_.view().record_of(finding_.cluster.id).is_standby()) {
     published = co_await context_.publish(finding_.cluster.alias, successor);

@@ -35,6 +35,7 @@ BOOST_DESCRIBE_STRUCT(RecordRecoveryStep, (), (step))
 BOOST_DESCRIBE_STRUCT(AcknowledgeRecoveries, (), (scope, id, uid, key, cluster_id, at, by, comment))
 BOOST_DESCRIBE_STRUCT(SaveJournal, (), (uid, text))
 BOOST_DESCRIBE_STRUCT(SaveClusterRecord, (), (cluster_id, text))
+BOOST_DESCRIBE_STRUCT(SaveOutcome, (), (id, kind, message, has_errors, promoted))
 
 namespace {
 

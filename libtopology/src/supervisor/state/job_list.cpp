@@ -34,6 +34,12 @@ ClusterActivity::Operations JobList::operations_in(const ClusterId& cluster) con
   return any(suspends_repairs_of) ? on_cluster : any(holds_cluster) ? on_replicas : none;
 }
 
+bool JobList::takes_over(const InstanceKey& server) const {
+  return std::ranges::any_of(jobs_, [&](const JobPtr& job) {
+    return job->is_takeover() && job->stage != PlannedJob::Stage::waiting && job->locks.exclusive.contains(server);
+  });
+}
+
 bool JobList::has_rebuild() const {
   return std::ranges::any_of(jobs_, [](const JobPtr& job) { return job->is_rebuild() && !job->has_ended; });
 }

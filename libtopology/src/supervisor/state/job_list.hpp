@@ -26,6 +26,8 @@ class JobList {
   // Whether a running operation is stopping the replica's threads, or relies on them being stopped.
   [[nodiscard]] bool stops(const InstanceKey& replica) const;
   [[nodiscard]] bool has_rebuild() const;
+  // Whether a running or interrupted takeover has locked the server.
+  [[nodiscard]] bool takes_over(const InstanceKey& server) const;
   // The server that a takeover which has not ended may have made writable in the place of this one.
   [[nodiscard]] std::optional<InstanceKey> pending_successor(const InstanceKey& master) const;
 

@@ -33,6 +33,7 @@ class MemoryStore : public OperationStore, private StoreView {
   Answer perform(const AcknowledgeRecoveries& command);
   Answer perform(const SaveJournal& command);
   Answer perform(const SaveClusterRecord& command);
+  static Answer perform(const SaveOutcome&) { return {}; }
   [[nodiscard]] Recovery* find(const std::string& uid);
 
   std::uint64_t index_ = 0;

@@ -54,7 +54,7 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
   }, [request, overrides]);
 
   const confirm = async ({ topology: expectedTopology }: OperationAnswer) => {
-    const tag = `web-${Math.random().toString(36).slice(2)}`;
+    const tag = `web-${crypto.getRandomValues(new Uint32Array(2)).join('-')}`;
     setStage({ name: 'running', steps: [] });
     const poll = async () => {
       const steps = (await ask('/operations').catch(() => [])).find((each) => each.Tag === tag)?.Steps;
@@ -62,7 +62,7 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
     };
     const timer = setInterval(() => void poll(), pollMilliseconds);
     try {
-      setStage({ name: 'done', answer: await send(request, { ...overrides, tag, expectedTopology }) });
+      setStage({ name: 'done', answer: await send(request, { ...overrides, tag, id: tag, expectedTopology }) });
     } catch (error) {
       setStage({ name: 'failed', error: messageOf(error) });
     }

@@ -95,6 +95,7 @@ export class Orchestrator {
       MySQLTopologyPassword: password,
       SQLite3DataFile: join(directory, 'state.sqlite3'),
       RecoverMasterClusterFilters: ['*'],
+      PreferConsistencyClusterFilters: [],
       InstancePollSeconds: 1,
       DiscoverByShowSlaveHosts: true,
       HostnameResolveMethod: 'none',
