@@ -59,7 +59,10 @@ TEST_CASE("an operation that may have arrived is not repeated on its legacy rout
   const std::string answer = GENERATE(std::string(), reply("502 Bad Gateway", ""), json("{}"));
   const HttpServer server([&](const std::string&) -> Reply { return answer; });
   CHECK(order(server, {"switchover", "shop"}).exit_status == 1);
-  CHECK(server.requests().size() == 1);
+  const auto requests = server.requests();
+  CHECK_THAT(requests.at(0), Catch::StartsWith("POST /api/v3/") && Catch::Contains(R"("id":"client-)"));
+  // Only a lost connection is followed by repetitions, which have the same id.
+  CHECK(requests == std::vector(answer.empty() ? 11 : 1, requests.at(0)));
 }
 
 TEST_CASE("an operation prints the legacy output from its report", "[client]") {

@@ -133,7 +133,7 @@ TEST_CASE("a client gives up a frozen leader, and completes its drain with the n
          .environment = {{"ORCHESTRATOR_API", group[0].url() + " " + group[1].url() + " " + group[2].url()}},
          .limit = 60s});
   });
-  REQUIRE(gate.is_reached());
+  if (!gate.is_reached()) FAIL(drain.get().errors);
   leader.freeze();
   gate.open();
   const auto ended = drain.get();
