@@ -121,22 +121,22 @@ TEST_CASE("a switchover whose leader dies is never run twice, and its events hav
         (moment == "PreGracefulTakeoverProcesses" ? 2 : 1));
 }
 
-TEST_CASE("a client gives up a frozen leader, and completes its drain with the next one") {
+TEST_CASE("a client gives up a frozen leader, and completes its switchover with the next one") {
   const e2e::HookGate gate;
   e2e::SupervisedCluster shop({}, {{"PreGracefulTakeoverProcesses", gate.hook()}},
                               e2e::SupervisedCluster::Nodes::three);
   auto& group = shop.group();
   auto& leader = shop.server();
-  auto drain = std::async(std::launch::async, [&] {
+  auto switchover = std::async(std::launch::async, [&] {
     return e2e::run(
-        {.command = {e2e::program("orchestrator-client"), "drain", shop[0].endpoint()},
+        {.command = {e2e::program("orchestrator-client"), "switchover", "shop"},
          .environment = {{"ORCHESTRATOR_API", group[0].url() + " " + group[1].url() + " " + group[2].url()}},
          .limit = 60s});
   });
-  if (!gate.is_reached()) FAIL(drain.get().errors);
+  if (!gate.is_reached()) FAIL(switchover.get().errors);
   leader.freeze();
   gate.open();
-  const auto ended = drain.get();
+  const auto ended = switchover.get();
   leader.kill();
   CAPTURE(ended.errors);
   CHECK(ended.exit_status == 0);
