@@ -244,7 +244,7 @@ asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publi
   co_return stored;
 }
 
-asio::awaitable<void> LeaderServices::record_members(std::vector<topology::InstanceKey> servers) {
+asio::awaitable<void> LeaderServices::record_members(const std::vector<topology::InstanceKey>& servers) {
   for (const auto& server : servers) {
     member_events_->note_change(server);
   }

@@ -59,7 +59,7 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
   [[nodiscard]] const HookRunner& hooks() const { return hooks_; }
   // Returns when the present state of these servers' clusters is in the event log, or cannot be written.
-  [[nodiscard]] boost::asio::awaitable<void> record_members(std::vector<topology::InstanceKey> servers);
+  [[nodiscard]] boost::asio::awaitable<void> record_members(const std::vector<topology::InstanceKey>& servers);
 
  private:
   LeaderServices(const boost::asio::any_io_executor& executor, const LeaderPorts& ports, topology::Probing probing);

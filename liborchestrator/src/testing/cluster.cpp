@@ -131,7 +131,7 @@ class Cluster::Impl final : public Control {
   // The node's answer is dropped, so the caller gets the default outcome of the exchange.
   void interrupt(const client::Exchange& exchange, RestartOptions options) {
     client::Exchange::forward(node_->control(),
-                              std::make_shared<client::Exchange>(exchange.request, exchange.stop, [](auto) {}));
+                              std::make_shared<client::Exchange>(exchange.request, exchange.stop, [](const auto&) {}));
     advance(*std::exchange(options.during_next_change, std::nullopt), [] {});
     restart_node(options);
   }

@@ -64,16 +64,17 @@ boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server
   if (by_gtid && wanted.empty()) {
     co_return Result<bool>(target.transactions.empty());
   }
-  // MySQL keeps its GTIDs after gtid_mode is set to OFF, but refuses to wait for them (error 3062).
-  if (by_gtid && server.instance != nullptr && server.instance->gtid_mode == "OFF" && !version.is_mariadb()) {
-    co_return server.state.executed.contains(wanted);
-  }
   auto statement =
       by_gtid ? mysql::wait_statement(version, wanted, interval)
               : mysql::position_wait_statement(version, target.channel.value_or(""), target.coordinates, interval);
   const auto deadline = Clock::now() + interval + operation.options.connect_timeout / 2;
   auto asking = (*turn)->select(std::move(statement), "", deadline);
   const auto rows = co_await std::move(asking);
+  // MySQL keeps its GTIDs after gtid_mode is set to OFF, but refuses to wait for them.
+  constexpr unsigned gtid_mode_off = 3062;
+  if (!rows && rows.error().number == gtid_mode_off && server.state.executed.contains(wanted)) {
+    co_return true;
+  }
   if (!rows || rows->empty()) {
     co_return rows || is_outcome_unknown(rows.error()) ? Result<bool>(false) : Result<bool>(rows.error());
   }

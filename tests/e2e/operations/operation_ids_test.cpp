@@ -127,6 +127,7 @@ TEST_CASE("a client gives up a frozen leader, and completes its switchover with 
                               e2e::SupervisedCluster::Nodes::three);
   auto& group = shop.group();
   auto& leader = shop.server();
+  REQUIRE(support::wait_until([&] { return leader.client({"operations"}).exit_status == 0; }, 30s));
   auto switchover = std::async(std::launch::async, [&] {
     return e2e::run(
         {.command = {e2e::program("orchestrator-client"), "switchover", "shop"},

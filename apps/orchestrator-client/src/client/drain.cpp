@@ -16,7 +16,8 @@ enum class Direction { drain, undrain, retire };
 // In the order of the enumerators.
 constexpr std::array drain_results{" can be stopped\n", " is in service\n", " is retired\n"};
 
-ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction, const Warn& show) {
+ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction, const Warn& show,
+                                       const std::string& id) {
   using std::chrono::seconds;
   const Options& options = in.options;
   DrainOptions wanted;
@@ -29,7 +30,7 @@ ControlResult<DrainReport> await_drain(const Invocation& in, Direction direction
   wanted.timeout = std::max(seconds(1), std::chrono::floor<seconds>(options.recovery_timeout));
   const Progress progress(options, show);
   wanted.tag = progress.tag();
-  if (!options.dry_run) wanted.id = wanted.tag;
+  if (!options.dry_run) wanted.id = id;
   const bool drains = direction == Direction::drain;
   if (const auto& site = options.data_center; !site.empty()) {
     return blocking(drains ? in.api->drain_data_center(site, wanted) : in.api->undrain_data_center(site, wanted));
@@ -51,10 +52,11 @@ std::string drain_lines(const Invocation& in, Direction direction) {
   const Options& options = in.options;
   const bool shows_steps = in.warn && !options.dry_run;
   std::set<std::string> shown;
-  const auto report = await_drain(in, direction, [&](const std::string& line) {
+  const Warn show = [&](const std::string& line) {
     const auto text = line.substr(line.find(": ") + 2);  // without the name of the step
     if (shows_steps) in.warn(*shown.insert(text).first);
-  });
+  };
+  const auto report = call_with_id([&](const std::string& id) { return await_drain(in, direction, show, id); });
   const auto steps = report ? report->steps : report.error().steps;
   const auto warnings = report ? report->warnings : report.error().warnings;
   std::string planned;

@@ -13,7 +13,8 @@ namespace orchestrator::client {
 namespace {
 
 template <class Wanted>
-Wanted with_options(Wanted wanted, const Options& options, const std::optional<Progress>& progress) {
+Wanted with_options(Wanted wanted, const Options& options, const std::optional<Progress>& progress,
+                    const std::string& id) {
   wanted.force = options.force;
   wanted.accept_data_loss = options.accept_data_loss;
   for (const auto name : words_of(options.allow, ", ")) wanted.allow.emplace_back(name);
@@ -21,11 +22,11 @@ Wanted with_options(Wanted wanted, const Options& options, const std::optional<P
     if (!options.channel.empty()) wanted.channel = options.channel;
   }
   if (progress) wanted.tag = progress->tag();
-  if (!options.dry_run) wanted.id = new_request_id();
+  if (!options.dry_run) wanted.id = id;
   return wanted;
 }
 
-ControlResult<topology::operations::Report> await_operation(const Invocation& in) {
+ControlResult<topology::operations::Report> await_operation(const Invocation& in, const std::string& id) {
   namespace operations = topology::operations;
   const Options& options = in.options;
   const auto& row = *in.command.operation;
@@ -38,14 +39,14 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
   const bool shows_steps = options.progress || (row.kind == operations::Kind::rebuild && !options.json);
   if (shows_steps && in.warn && !options.dry_run) progress.emplace(options, in.warn);
   if (row.kind == operations::Kind::takeover) {
-    auto wanted = with_options(SwitchoverOptions(), options, progress);
+    auto wanted = with_options(SwitchoverOptions(), options, progress, id);
     wanted.candidate = destination;
     wanted.expected_master = options.expected_master;
     wanted.dry_run = options.dry_run;
     return blocking(in.api->switchover(in.cluster(), wanted));
   }
   if (row.is_for_cluster()) {
-    auto wanted = with_options(SourceOptions(), options, progress);
+    auto wanted = with_options(SourceOptions(), options, progress, id);
     wanted.standby = options.standby || row.variant == operations::Variant::on;
     wanted.dry_run = options.dry_run;
     return blocking(row.kind == operations::Kind::set_source ? in.api->set_source(in.cluster(), options.source, wanted)
@@ -53,7 +54,7 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
                                                              : in.api->remove_source(in.cluster(), wanted));
   }
   auto request =
-      with_options(operations::Request(row.name, in.server(options.instance), destination), options, progress);
+      with_options(operations::Request(row.name, in.server(options.instance), destination), options, progress, id);
   if (row.value_kind == operations::Value::method) request.value = options.method;
   return blocking(options.dry_run ? in.api->dry_run(request) : in.api->run(request));
 }
@@ -63,7 +64,7 @@ ControlResult<topology::operations::Report> await_operation(const Invocation& in
 std::string run_operation(const Invocation& in) {
   using topology::operations::End;
   const auto& row = *in.command.operation;
-  const auto result = await_operation(in);
+  const auto result = call_with_id([&](const std::string& id) { return await_operation(in, id); });
   if (!result && !result.error().report) throw Stop{in.api.failure_of(result.error())};
   const auto report = result ? *result : *result.error().report;
   if (in.warn) std::ranges::for_each(report_notes(row, in.options, report), in.warn);

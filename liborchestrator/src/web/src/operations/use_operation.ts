@@ -62,7 +62,13 @@ export function useOperation(request: OperationRequest, overrides: Overrides) {
     };
     const timer = setInterval(() => void poll(), pollMilliseconds);
     try {
-      setStage({ name: 'done', answer: await send(request, { ...overrides, tag, id: tag, expectedTopology }) });
+      const body = { ...overrides, tag, expectedTopology };
+      // A group keeps no operations until each of its nodes has run release 0.8 or later.
+      const answer = await send(request, { ...body, id: tag }).catch((error: unknown) => {
+        if (!messageOf(error).startsWith('operations are kept once')) throw error;
+        return send(request, body);
+      });
+      setStage({ name: 'done', answer });
     } catch (error) {
       setStage({ name: 'failed', error: messageOf(error) });
     }
