@@ -1,4 +1,6 @@
 // Control::events() of a real node.
+#include <set>
+
 #include "logged_cluster.hpp"
 
 namespace orchestrator::testing {
