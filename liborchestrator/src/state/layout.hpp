@@ -71,9 +71,9 @@ template <class T>
 constexpr T& follow(T& value) {
   return value;  // NOLINT(bugprone-return-const-ref-from-parameter): only members of records come here
 }
-template <auto Member, auto... Rest, class T>
+template <auto Stored, auto... Rest, class T>
 constexpr auto& follow(T& value) {
-  return follow<Rest...>(value.*Member);
+  return follow<Rest...>(value.*Stored);
 }
 
 template <class Row>
@@ -88,29 +88,29 @@ template <class Row>
 [[nodiscard]] Result<Row> decode_row(std::string_view bytes, int version);
 
 // The class that a pointer to a member belongs to; for decltype.
-template <class Row, class Member>
-Row class_of(Member Row::*);
+template <class Row, class Stored>
+Row class_of(Stored Row::*);
 
 // The field for the member that is reached by following the member pointers from a Row. A member that has no storage of
 // its own is a record, nested in its binary form.
 template <auto First, auto... Rest, class Row = decltype(class_of(First))>
 constexpr Field<Row> field(std::uint32_t id, std::string_view name) {
-  using Member = std::remove_cvref_t<decltype(follow<First, Rest...>(std::declval<Row&>()))>;
-  if constexpr (requires { Storage<Member>::type; }) {
-    return {{id, name, Storage<Member>::type, 1, Role::plain, nullptr},
-            [](const Row& row, int) { return Storage<Member>::to(follow<First, Rest...>(row)); },
+  using Stored = std::remove_cvref_t<decltype(follow<First, Rest...>(std::declval<Row&>()))>;
+  if constexpr (requires { Storage<Stored>::type; }) {
+    return {{id, name, Storage<Stored>::type, 1, Role::plain, nullptr},
+            [](const Row& row, int) { return Storage<Stored>::to(follow<First, Rest...>(row)); },
             [](Row& row, const Value& value, int) -> std::string {
-              auto member = Storage<Member>::from(value);
+              auto member = Storage<Stored>::from(value);
               if (!member) return "has a value that it cannot have";
               follow<First, Rest...>(row) = std::move(*member);
               return {};
             }};
   } else {
     return {{id, name, ValueType::record, 1, Role::required,
-             []() -> const LayoutText& { return layout_of<Member>().text(); }},
+             []() -> const LayoutText& { return layout_of<Stored>().text(); }},
             [](const Row& row, int version) { return Value(encode_row(follow<First, Rest...>(row), version)); },
             [](Row& row, const Value& value, int version) -> std::string {
-              auto member = decode_row<Member>(std::get<std::string>(value), version);
+              auto member = decode_row<Stored>(std::get<std::string>(value), version);
               if (!member) return member.error().context;
               follow<First, Rest...>(row) = std::move(*member);
               return {};

@@ -11,7 +11,7 @@ namespace orchestrator::state {
 namespace {
 
 // A member's state machine with its backend.
-struct Member final : consensus::StateMachine {
+struct MemberMachine final : consensus::StateMachine {
   std::unique_ptr<State> state = open_state(":memory:");
   ReplicatedState machine{*state};
 
@@ -36,7 +36,7 @@ std::string bytes_of(const std::vector<Command>& commands) {
 // or reordered entry shows.
 class AuditSubject final : public consensus::simulator::Subject {
  public:
-  std::unique_ptr<consensus::StateMachine> make_state_machine() override { return std::make_unique<Member>(); }
+  std::unique_ptr<consensus::StateMachine> make_state_machine() override { return std::make_unique<MemberMachine>(); }
 
   consensus::simulator::Request make_request(std::uint64_t number, consensus::simulator::Random& random) override {
     using consensus::simulator::RequestKind;
@@ -53,11 +53,11 @@ class AuditSubject final : public consensus::simulator::Subject {
   }
 
   std::string read(consensus::StateMachine& machine, std::string_view) override {
-    return std::to_string(static_cast<Member&>(machine).state->audit({}).value().size());
+    return std::to_string(static_cast<MemberMachine&>(machine).state->audit({}).value().size());
   }
 
   std::optional<std::string> check(consensus::StateMachine& machine) override {
-    const auto latest = static_cast<Member&>(machine).state->audit({.page = {.size = 2}});
+    const auto latest = static_cast<MemberMachine&>(machine).state->audit({.page = {.size = 2}});
     if (!latest) return latest.error().message();
     if (latest->size() == 2 && (*latest)[0].id <= (*latest)[1].id) return "ids are not given in order";
     return std::nullopt;
@@ -80,7 +80,7 @@ TEST_CASE("Members that crash, are cut off and are provisioned anew come to the 
 }
 
 TEST_CASE("Answers reach the proposer, each proposal's its own") {
-  Member member;
+  MemberMachine member;
   const auto good = bytes_of({RecordAudit{{.type = "t"}}, PutKeyValue{{"k", "v"}}});
   const std::vector<consensus::Command> commands{{consensus::Index(4), good}, {consensus::Index(6), "garbage"}};
   const auto answers = member.apply(commands, consensus::Index(9));
@@ -93,7 +93,7 @@ TEST_CASE("Answers reach the proposer, each proposal's its own") {
 }
 
 TEST_CASE("A group that goes on without this program stops the node, and nothing is applied") {
-  Member member;
+  MemberMachine member;
   const auto raise = bytes_of({RaiseVersion{99}});
   const std::vector<consensus::Command> commands{{consensus::Index(1), raise}};
   const auto answers = member.apply(commands, consensus::Index(1));
