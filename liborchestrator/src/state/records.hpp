@@ -189,7 +189,6 @@ struct ClusterMaster {
   friend bool operator==(const ClusterMaster&, const ClusterMaster&) = default;
 };
 
-// Stored as these numbers.
 // A member of a cluster as its latest event has described it.
 struct Member {
   std::string cluster_id{};
@@ -202,6 +201,7 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
+// Stored as these numbers.
 enum class EventKind : std::uint8_t { master_changed, member_changed, recovery_ended, operation_ended };
 
 // An entry of the log that Control::events() reads. Ids have no gaps.

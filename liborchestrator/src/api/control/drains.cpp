@@ -202,6 +202,7 @@ asio::awaitable<Reply> carry_out_drain(const Call& call, DrainRequest request, O
                            : retires       ? "The servers are retired"
                                            : "The servers are in service");
   if (!failure.empty()) {
+    // A node that no longer leads cannot know the outcome.
     // An abort may have come during a wait, after steps of an earlier request.
     reply = Reply::failure(!options.dry_run && !services.operations.leads()    ? ControlErrc::outcome_unknown
                            : has_acted || result->error.code == Errc::canceled ? ControlErrc::failed
