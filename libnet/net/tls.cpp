@@ -35,7 +35,9 @@ error_code encrypted_key_error() {
 Loaded load_authorities(ssl::context& context, const TlsOptions& options) {
   error_code error;
   const bool checks = options.check != CertificateCheck::none;
-  if (!options.ca_file.empty() || (checks && options.role == TlsOptions::Role::both)) {
+  if (!options.ca_text.empty()) {
+    context.add_certificate_authority(boost::asio::buffer(options.ca_text), error);
+  } else if (!options.ca_file.empty() || (checks && options.role == TlsOptions::Role::both)) {
     context.load_verify_file(options.ca_file, error);
   } else if (checks && options.role == TlsOptions::Role::client) {
     context.set_default_verify_paths(error);

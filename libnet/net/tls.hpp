@@ -29,6 +29,7 @@ struct TlsOptions {
   std::string ca_file{};           // PEM; a client that has none trusts the authorities that the system trusts
   std::string certificate_file{};  // PEM, with the chain; empty: none is shown
   std::string key_file{};          // PEM, not encrypted; empty: in certificate_file
+  std::string ca_text{};           // PEM; replaces ca_file
 };
 
 // A file that cannot be used.

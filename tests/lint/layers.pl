@@ -16,7 +16,7 @@ my %parts = (
   libtopology => {uses => 'libnet',
     layers => 'include core analysis|binlog|mysql control|discovery detection|model recovery cluster safety engine'
       . ' operations operations/failover|operations/rejoin|operations/sites operations/rebuild policy supervisor/state supervisor/fence'
-      . ' supervisor/inspection supervisor/recovery supervisor/operations supervisor/controller supervisor/health'
+      . ' supervisor/inspection supervisor/recovery supervisor/operations supervisor/controller supervisor/health|supervisor/sites'
       . ' supervisor'},
   liborchestrator => {uses => 'libnet libconsensus libkvstore libtopology',
     layers => 'include shared wire client|configuration|http|logging|views state|hooks|web health|state/mysql|state/sqlite'

@@ -219,15 +219,14 @@ asio::awaitable<void> Leader::change_site(std::shared_ptr<Leader> self, std::str
   if (found->size() != 2 || !found->back().source) co_return;
   const auto primary = found->front().master;
   const auto standby = found->back().master;
-  const std::string promote = "promote";
-  const std::string close = "set-standby-source";
-  const std::string none;
-  const auto source = standby.to_string();
-  if (!found->front().source) co_await self->operate(close, primary, source);
-  if (name == "promote-both") self->voter_.process.spawn(command(self, promote, {server_at(primary.hostname)}));
+  if (name == "switch-site") {
+    co_await self->operate(name, primary, standby.to_string());
+    co_return;
+  }
+  if (!found->front().source) co_await self->operate("set-standby-source", primary, standby.to_string());
   if (name == "close-site") co_return;
-  const bool is_promoted = co_await self->operate(promote, standby, none);
-  if (!is_promoted && name == "switch-site") co_await self->operate(promote, primary, none);
+  self->voter_.process.spawn(command(self, "promote", {server_at(primary.hostname)}));
+  co_await self->operate("promote", standby, "");
 }
 
 asio::awaitable<void> Leader::read_status(std::shared_ptr<Leader> self, std::shared_ptr<Status> status) {

@@ -23,9 +23,9 @@ class Leader final : public topology::supervisor::OperationStore, public std::en
   void start();
   void stop();
 
-  // A command of orchestrator-client, without overrides.
-  // Runs the operations of switch_site(), or with `promote-both` one promotion for each standby at the same time.
+  // Runs switch-site; or only closes the primary; or, with `promote-both`, then promotes both sites at the same time.
   static boost::asio::awaitable<void> change_site(std::shared_ptr<Leader> self, std::string name);
+  // A command of orchestrator-client, without overrides.
   static boost::asio::awaitable<void> command(std::shared_ptr<Leader> self, std::string name,
                                               std::vector<Host> servers);
   static boost::asio::awaitable<void> read_status(std::shared_ptr<Leader> self, std::shared_ptr<Status> status);

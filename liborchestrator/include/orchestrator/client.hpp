@@ -49,6 +49,7 @@ struct ClientOptions {
   bool verifies_certificate = true;  // false lets anyone on the network read the credentials
   // Is called on one of the client's threads after each request, before its caller resumes. It must not throw.
   std::function<void(const client::RequestTrace&)> trace{};
+  std::string ca_text{};  // PEM; replaces ca_file
 };
 
 // Remembers the leader, and keeps its connections for calls that only read. The destructor waits for calls in progress.

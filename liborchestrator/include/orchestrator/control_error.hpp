@@ -65,6 +65,9 @@ class NamedErrorCategory final : public std::error_category {
   return {static_cast<int>(code) + 1, category};
 }
 
+// ControlError::refusal of a call that needs a later state version than the group has reached.
+inline constexpr std::string_view incomplete_upgrade = "incomplete-upgrade";
+
 struct ControlError {
   ControlErrc code = ControlErrc::failed;
   std::string message{};             // never contains a secret

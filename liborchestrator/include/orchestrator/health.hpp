@@ -78,6 +78,7 @@ struct ClusterHealth {
   std::optional<topology::supervisor::SourceStatus> source{};  // of a standby or a fed cluster
   std::vector<topology::supervisor::GuestStatus> guests{};
   bool survives_crash = false;  // the master would be replaced after a crash; can_fail_over also needs a lost host
+  std::optional<topology::supervisor::OtherSiteStatus> other_site{};
 };
 
 // In the order of the enumerators.

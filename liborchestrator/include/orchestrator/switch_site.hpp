@@ -1,4 +1,4 @@
-// Moves the writes from a cluster to its standby.
+// Pairs a cluster with its standby, and moves the writes there.
 #pragma once
 
 #include <string>
@@ -12,10 +12,13 @@ namespace orchestrator {
 struct SwitchSiteOptions {
   SwitchSiteOptions() = default;
 
-  // By which the old primary reaches the new one, as "host:port". The default is the standby's present master.
+  // By which the old primary reaches the new one, as "host:port". The default is the address that was given last,
+  // or else the standby's present master.
   std::string source;
   bool dry_run = false;
   std::vector<std::string> allow;  // refusals of closing the primary, such as "version"; see topology/refusal.hpp
+  std::string id;                  // see Control
+  Control::OnStep on_step;
 };
 
 struct SwitchSiteReport {
@@ -25,13 +28,14 @@ struct SwitchSiteReport {
   std::string verdict{};  // why no transaction was lost; "" in a dry run
 };
 
-// Checks that the standby can take over, closes the primary, and promotes the standby. No transaction is lost, and the
-// old primary becomes the standby. The two Controls may be the same object, and must exist until the call has ended.
-//
-// If the promotion fails, the primary is promoted again, unless the standby may take writes. After any error the call
-// can be repeated, and continues where it has stopped.
-//
-// Errors: those of Control::run(). With `failed` and `outcome_unknown`, the message says which site takes writes.
+// Gives each group the other's addresses and certificate authority, and a token for its cluster. Both store them. It
+// needs the role admin in both groups, and each group must reach the other. `source` is as in SwitchSiteOptions.
+// The Controls must exist until the call has ended. Errors: not_found, refused.
+[[nodiscard]] Control::Pending<void> pair_sites(Control& primary_group, std::string primary, Control& standby_group,
+                                                std::string standby, std::string source = {});
+
+// Control::switch_site(), after pair_sites() if the two are not paired yet. The two Controls may be the same object.
+// Errors: those of both calls. With `failed`, the message says which site takes writes.
 [[nodiscard]] Control::Pending<SwitchSiteReport> switch_site(Control& primary_group, std::string primary,
                                                              Control& standby_group, std::string standby,
                                                              SwitchSiteOptions options);

@@ -39,6 +39,7 @@ add_library(orchestrator_api STATIC
   control/pools.cpp
   control/predictions.cpp
   control/recoveries.cpp
+  control/sites.cpp
   control/stores.cpp
   control/tags.cpp
   control/tokens.cpp
@@ -86,4 +87,5 @@ add_library(orchestrator_api STATIC
   token_scope.cpp)
 orchestrator_configure_part(orchestrator_api)
 target_link_libraries(orchestrator_api PUBLIC orchestrator_health orchestrator_http orchestrator_json orchestrator_state topology::core
-  PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql topology::supervisor OpenSSL::Crypto)
+  PRIVATE orchestrator_configuration orchestrator_logging Boost::json topology::mysql topology::supervisor OpenSSL::Crypto
+    re2::re2)

@@ -9,6 +9,10 @@
 #include "topology/error.hpp"
 #include "topology/supervisor/order.hpp"
 
+namespace topology::supervisor {
+class Supervisor;
+}
+
 namespace orchestrator::api {
 
 enum class RunMode { carry_out, dry_run };
@@ -19,6 +23,8 @@ class Operations {
   virtual ~Operations() = default;
 
   [[nodiscard]] virtual bool leads() const = 0;
+  // Null unless this node leads.
+  [[nodiscard]] virtual std::shared_ptr<topology::supervisor::Supervisor> supervisor() const { return nullptr; }
   // Whether a hook of this recovery, whose command ends with "&", is running on this node.
   [[nodiscard]] virtual bool has_background_hook(const std::string& recovery_uid) const = 0;
 

@@ -67,7 +67,8 @@ ClusterHealth published(const HealthVerdict& verdict) {
                        .possible_loss = std::string(possible_loss(verdict.durability)),
                        .durability_mode = std::string(to_string(verdict.readiness.durability)),
                        .source = verdict.readiness.source,
-                       .guests = verdict.readiness.guests};
+                       .guests = verdict.readiness.guests,
+                       .other_site = verdict.readiness.other_site};
   for (const auto& each : verdict.problems) health.problems.push_back(published(each));
   for (const auto& each : verdict.readiness.plan) health.plan.push_back(published(each));
   return health;

@@ -36,10 +36,15 @@ Reply Reply::unavailable(const topology::Error& error, std::string details) {
 
 // Even "not the leader" proves nothing: it may answer the repetition of a proposal that was committed.
 Reply Reply::unconfirmed(const topology::Error& error, std::string details) {
-  return failure(error.code == state::Errc::invalid_argument ? ControlErrc::invalid_argument
-                 : error.code == state::Errc::group_too_old  ? ControlErrc::refused
-                                                             : ControlErrc::outcome_unknown,
-                 error.message(), std::move(details));
+  if (error.code == state::Errc::group_too_old) {
+    return {.error = ControlErrc::refused,
+            .message = error.message(),
+            .details = std::move(details),
+            .refusal = std::string(incomplete_upgrade)};
+  }
+  return failure(
+      error.code == state::Errc::invalid_argument ? ControlErrc::invalid_argument : ControlErrc::outcome_unknown,
+      error.message(), std::move(details));
 }
 
 }  // namespace orchestrator::api

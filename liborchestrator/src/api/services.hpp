@@ -130,6 +130,11 @@ struct ApiSettings {
   http::Mutations mutations = http::Mutations::allowed;
   std::string web_message;       // WebMessage
   std::string hidden_host_text;  // RemoveTextFromHostnameDisplay
+  // For the group of another site.
+  bool uses_tls = false;   // UseSSL
+  std::string ca_file;     // SSLCAFile
+  std::string advertised;  // HTTPAdvertise
+  std::string url_prefix;  // URLPrefix
 };
 
 // Paths are fixed when the routes are made.

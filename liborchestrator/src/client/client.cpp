@@ -136,7 +136,8 @@ ControlResult<std::unique_ptr<Client>> Client::create(const ClientOptions& optio
                                   .verifies_certificate = options.verifies_certificate,
                                   .ca_file = options.ca_file,
                                   .certificate_file = options.certificate_file,
-                                  .key_file = options.key_file});
+                                  .key_file = options.key_file,
+                                  .ca_text = options.ca_text});
   if (!http) return http.error();
   return std::unique_ptr<Client>(new Client(std::make_unique<Impl>(options, std::move(*endpoints), std::move(*http))));
 }

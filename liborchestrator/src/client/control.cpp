@@ -232,6 +232,17 @@ Control::Pending<operations::Report> Control::promote(std::string_view cluster, 
                                                 std::bind_front(cluster_operation, "promote", cluster, json::object()));
 }
 
+Control::Pending<operations::Report> Control::switch_site(std::string_view cluster, std::string_view source,
+                                                          const SourceOptions& options, OnStep on_step) {
+  return perform_with_steps<operations::Report>(
+      *this, options, std::move(on_step),
+      std::bind_front(cluster_operation, "switch-site", cluster, json::object{{"value", source}}));
+}
+
+Control::Pending<void> Control::unpair_site(std::string_view cluster) {
+  return perform<void>(*this, cluster_action(cluster, "unpair-site"));
+}
+
 // This route also accepts a token for some clusters.
 Control::Pending<std::vector<topology::supervisor::RunningOperation>> Control::running() {
   return perform<std::vector<topology::supervisor::RunningOperation>>(*this, legacy_reading("running-operations"));

@@ -76,6 +76,10 @@ void decode(const json::value& from, CreatedToken& token) {
   decode(from.at("report").at("Token"), token.secret);
 }
 
+void decode(const json::value& from, Invitation& invitation) {
+  decode(from.at("report").at("Invitation"), invitation.text);
+}
+
 void decode(const json::value& from, Caller& caller) {
   caller = {text_at(from, "user"), from.at("mayChange").as_bool()};
 }

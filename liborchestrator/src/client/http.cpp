@@ -306,13 +306,15 @@ ControlResult<HttpClient> HttpClient::create(const HttpOptions& options) {
   state->socket_path = options.socket_path;
   const bool verifies = options.verifies_certificate;
   if (!verifies) state->check = net::CertificateCheck::none;
-  if (options.ca_file.empty() && options.certificate_file.empty() && options.key_file.empty()) {
+  if (options.ca_file.empty() && options.ca_text.empty() && options.certificate_file.empty() &&
+      options.key_file.empty()) {
     return HttpClient(std::move(state));
   }
   auto tls = net::make_tls_context({.check = state->check,
                                     .ca_file = verifies ? options.ca_file : std::string(),
                                     .certificate_file = options.certificate_file,
-                                    .key_file = options.key_file});
+                                    .key_file = options.key_file,
+                                    .ca_text = options.ca_text});
   if (!tls) {
     const std::string what = tls.error().file == net::TlsFileError::File::key ? "the private key" : "certificates";
     return ControlError{ControlErrc::invalid_argument,

@@ -28,6 +28,7 @@ struct HttpOptions {
   std::string ca_file{};
   std::string certificate_file{};
   std::string key_file{};
+  std::string ca_text{};
 };
 
 struct HttpRequest {

@@ -8,6 +8,11 @@
 
 namespace orchestrator::client {
 
+// See shared/site_link.hpp.
+struct Invitation {
+  std::string text;
+};
+
 // The body of a success, or of an operation that has partly taken effect. A change has ControlErrc::outcome_unknown
 // unless the answer proves otherwise.
 ControlResult<boost::json::value> body_or_error(const ControlRequest& request, const HttpOutcome& outcome);
@@ -25,6 +30,7 @@ void decode(const boost::json::value& from, T& result) {
 // These are a part of an answer, or need more than one part.
 void decode(const boost::json::value& from, ClusterExplanation& explanation);
 void decode(const boost::json::value& from, ClusterHealth& health);
+void decode(const boost::json::value& from, Invitation& invitation);
 void decode(const boost::json::value& from, CreatedToken& token);
 void decode(const boost::json::value& from, DrainReport& report);
 void decode(const boost::json::value& from, Events& events);

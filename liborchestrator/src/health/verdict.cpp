@@ -183,6 +183,8 @@ class HealthAssessment {
         if (!is_listed(point)) {
           add(Aspect::fencing, Level::critical, point);
         }
+      } else if (point.kind == Point::Kind::site_pair) {
+        add(Aspect::fencing, Level::warning, point);
       } else if (point.kind == Point::Kind::data_in_doubt) {
         add(Aspect::durability, Level::warning, point);
       } else if (point.kind == Point::Kind::undeclared) {

@@ -7,6 +7,7 @@ add_library(orchestrator_leader STATIC
   master_events.cpp
   member_events.cpp
   observation_log.cpp
+  other_groups.cpp
   published_key_rows.cpp
   published_keys.cpp
   published_masters.cpp
@@ -27,7 +28,7 @@ add_library(orchestrator_leader STATIC
 orchestrator_configure_part(orchestrator_leader)
 target_link_libraries(orchestrator_leader
   PUBLIC orchestrator_group orchestrator_logging orchestrator_recovery orchestrator_routing orchestrator_settings orchestrator_state orchestrator_views topology::discovery kvstore::kvstore
-  PRIVATE kvstore::consul kvstore::etcd kvstore::kubernetes Boost::json fmt::fmt)
+  PRIVATE orchestrator_control kvstore::consul kvstore::etcd kvstore::kubernetes Boost::json fmt::fmt)
 if(TARGET kvstore::zookeeper)
   target_link_libraries(orchestrator_leader PRIVATE kvstore::zookeeper)
   target_compile_definitions(orchestrator_leader PRIVATE ORCHESTRATOR_WITH_ZOOKEEPER)

@@ -6,6 +6,7 @@
 
 #include "configuration/key.hpp"
 #include "leader/observation_log.hpp"
+#include "leader/other_groups.hpp"
 #include "leader/renamed_instance.hpp"
 #include "leader/routing_targets.hpp"
 #include "logging/log.hpp"
@@ -210,6 +211,8 @@ topology::SupervisorPorts LeaderServices::supervisor_ports(const asio::any_io_ex
   result.hold = [self = weak_from_this()] { return self.lock(); };
   result.store_topology = [this] { return store_topology(*recorder_); };
   result.check_program = ports.check_program;
+  result.other_sites = other_groups(configuration.api_tls);
+  result.before_promotion = [this] { return raise_epochs(); };
   result.store_health = [this] { return publishing_->health(); };
   result.find_state_server = [backend = configuration.backend] { return read_state_server(backend); };
   return result;
@@ -251,12 +254,12 @@ asio::awaitable<void> LeaderServices::record_members(const std::vector<topology:
   return member_events_->record();
 }
 
-asio::awaitable<state::Result<void>> LeaderServices::raise_epochs() {
-  state::Result<void> stored;
-  if (auto commands = publishing_->routing().renew_epoch_origin(); !commands.empty()) {
-    stored = co_await apply_as_leader(state_, std::move(commands));
+asio::awaitable<topology::Result<void>> LeaderServices::raise_epochs() {
+  auto commands = publishing_->routing().renew_epoch_origin();
+  if (!commands.empty() && !co_await apply_as_leader(state_, std::move(commands))) {
+    co_return topology::make_error(topology::Errc::busy, "the publishing epoch cannot be stored");
   }
-  co_return stored;
+  co_return topology::Result<void>();
 }
 
 // As after an election. The old targets are served until the new ones are ready.

@@ -55,7 +55,7 @@ class LeaderServices : public std::enable_shared_from_this<LeaderServices> {
   [[nodiscard]] Recorder& recorder() { return *recorder_; }
   [[nodiscard]] Publishing& publishing() { return *publishing_; }
   // Raises the epochs of the publishing commands, whose targets may be shared with another group.
-  [[nodiscard]] boost::asio::awaitable<state::Result<void>> raise_epochs();
+  [[nodiscard]] boost::asio::awaitable<topology::Result<void>> raise_epochs();
   [[nodiscard]] topology::Supervisor& supervisor() { return *supervisor_; }
   [[nodiscard]] const HookRunner& hooks() const { return hooks_; }
   // Returns when the present state of these servers' clusters is in the event log, or cannot be written.

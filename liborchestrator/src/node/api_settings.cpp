@@ -120,6 +120,10 @@ std::shared_ptr<const api::ApiSettings> api_settings(const Configuration& config
   settings->mutations = policy.mutations;
   settings->web_message = configuration.http.web_message;
   settings->hidden_host_text = configuration.http.remove_text_from_hostname_display;
+  settings->uses_tls = configuration.api_tls.use_ssl;
+  settings->ca_file = configuration.api_tls.ca_file;
+  settings->advertised = configuration.http.advertise;
+  settings->url_prefix = configuration.http.url_prefix;
   return settings;
 }
 

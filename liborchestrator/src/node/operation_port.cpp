@@ -3,26 +3,9 @@
 
 namespace orchestrator {
 
-// A refused promotion raises no epoch, because the publishing targets must go on accepting the other group. If only its
-// dry run is refused, the epochs are raised afterwards, and the failed publishing commands are retried with them.
-boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> LeaderOperations::promote(
-    std::shared_ptr<LeaderServices> services, topology::operations::Request request) {
-  const auto trial = co_await services->supervisor().dry_run(request);
-  const bool is_expected = !trial.report.error.code;
-  if (is_expected) {
-    const auto raised = co_await services->raise_epochs();
-    if (!raised) {
-      co_return not_leading();
-    }
-  }
-  auto result = co_await services->supervisor().run(std::move(request));
-  if (!is_expected && !result.report.error.code) {
-    const auto raised = co_await services->raise_epochs();
-    if (!raised) {
-      result.report.warnings.push_back("the publishing epoch cannot be raised: " + raised.error().message());
-    }
-  }
-  co_return result;
+std::shared_ptr<topology::Supervisor> LeaderOperations::supervisor() const {
+  const auto services = leader_services_();
+  return services ? std::shared_ptr<topology::Supervisor>(services, &services->supervisor()) : nullptr;
 }
 
 boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> LeaderOperations::run(
@@ -30,10 +13,6 @@ boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> 
   const auto services = leader_services_();
   if (!services) {
     co_return not_leading();
-  }
-  if (request.operation == "promote" && mode != api::RunMode::dry_run) {
-    auto promoted = co_await promote(services, std::move(request));
-    co_return promoted;
   }
   auto& supervisor = services->supervisor();
   auto work =

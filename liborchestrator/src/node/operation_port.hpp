@@ -11,6 +11,7 @@ class LeaderOperations final : public api::Operations {
   explicit LeaderOperations(LeaderServicesNow leader_services) : leader_services_(std::move(leader_services)) {}
 
   [[nodiscard]] bool leads() const override { return leader_services_() != nullptr; }
+  [[nodiscard]] std::shared_ptr<topology::Supervisor> supervisor() const override;
   [[nodiscard]] bool has_background_hook(const std::string& recovery_uid) const override;
   boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> run(
       topology::operations::Request request, api::RunMode mode) override;
@@ -27,9 +28,6 @@ class LeaderOperations final : public api::Operations {
       const topology::InstanceKey& server) const override;
 
  private:
-  static boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> promote(
-      std::shared_ptr<LeaderServices> services, topology::operations::Request request);
-
   LeaderServicesNow leader_services_;
 };
 

@@ -33,6 +33,7 @@ BOOST_DESCRIBE_STRUCT(Statement, (), (server, text))
 namespace topology::supervisor {
 BOOST_DESCRIBE_STRUCT(DrainReport, (), (servers, steps, warnings))
 BOOST_DESCRIBE_STRUCT(GuestStatus, (), (key, source, is_standby, is_replicating, lag))
+BOOST_DESCRIBE_STRUCT(OtherSiteStatus, (), (alias, master, is_standby, takes_writes, answers))
 BOOST_DESCRIBE_STRUCT(SourceStatus, (), (server, is_standby, lag))
 BOOST_DESCRIBE_STRUCT(MemberStatus, (), (key, role, state, semi_sync, source, lag, problem, remedy, actions, is_stream))
 BOOST_DESCRIBE_STRUCT(WhatIf, (), (cluster, master, successor, verdict, dead, lost_replicas, obstacles, warnings))
@@ -47,7 +48,7 @@ BOOST_DESCRIBE_STRUCT(ClusterExplanation::OldMaster, (), (key, successor, cluste
 BOOST_DESCRIBE_STRUCT(ClusterHealth, (),
                       (level, summary, takes_writes, can_fail_over, can_switch_over, durability, possible_loss,
                        endpoints_lead_to_master, max_lag, protection, problems, plan, origins, members, durability_mode,
-                       source, guests))
+                       source, guests, other_site))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Hold, (), (kind, reason, release))
 BOOST_DESCRIBE_STRUCT(ClusterHealth::Problem, (),
                       (aspect, level, code, instance, problem, remedy, actions, hold, work, member_state, cause))

@@ -108,6 +108,17 @@ class Supervisor {
   // The cluster replicates from an outside source, and takes no writes until the operation "promote".
   [[nodiscard]] bool is_standby(const ClusterId& cluster) const;
 
+  // Declares the cluster behind the link as the other site; see SitePort. Call it at the standby first, and then at the
+  // primary. A cluster and its standby in the same supervisor are paired automatically. `address` leads to the other
+  // site's master while that takes writes. Errors: no answer; neither is the other's standby; a change of site is
+  // running.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> pair_site(ClusterId cluster, std::string link,
+                                                               std::optional<InstanceKey> address);
+  // Only this cluster's record is changed. Errors: the store cannot be written.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> unpair_site(ClusterId cluster);
+  // JSON for the supervisor of the other site. Errors: the cluster has no record; this program no longer leads.
+  [[nodiscard]] boost::asio::awaitable<Result<std::string>> describe_site(ClusterId cluster, SiteReading reading);
+
   // Of one cluster, or of all. Errors: the store cannot be read.
   using Readiness = Result<std::vector<ClusterReadiness>>;
   [[nodiscard]] boost::asio::awaitable<Readiness> readiness(std::optional<ClusterId> cluster, SettingsAge settings);

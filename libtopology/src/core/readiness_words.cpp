@@ -203,8 +203,13 @@ ProblemWords words_of(Kind kind) noexcept {
       return {"source-broken", "The channel from an outside source cannot continue, or a standby's master is writable.",
               "Correct the error; on a standby, `set-read-only` or `promote`."};
     case Kind::other_site:
-      return {"other-site", "A standby or a former primary takes writes, or cannot be read after an outage.",
-              "Make one of the two sites a standby with `set-source --standby`."};
+      return {"other-site", "No site takes writes, both do, or the standby cannot be read after an outage.",
+              "`promote` one site, or make one a standby with `set-source --standby`."};
+    case Kind::site_pair:
+      return {"site-pair",
+              "The standby is not [paired](../how-to/sources.md#pair-the-sites), or the other site's group does not "
+              "answer.",
+              "`pair-sites`; if the other site is gone for good, `unpair-sites`."};
     case Kind::admission:
       return {"admission", "The successor would refuse clients that the master admits.",
               "Give it the master's accounts, authentication plugins, TLS settings and limits."};

@@ -1,6 +1,7 @@
 // How operations and recoveries reach the write term of a cluster.
 #pragma once
 
+#include "core/site_pair.hpp"
 #include "engine/operation.hpp"
 #include "recovery/data_mark.hpp"
 #include "recovery/doubt.hpp"
@@ -43,6 +44,11 @@ class WriteTerms {
   // Under any name of the server; null if it has never answered.
   [[nodiscard]] virtual std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const = 0;
   [[nodiscard]] virtual std::optional<OutsideSource> outside_source(const InstanceKey& member) const = 0;
+  [[nodiscard]] virtual std::optional<SitePair> site_pair(const InstanceKey& /*member*/) const { return std::nullopt; }
+  // The paired site as it is now, with a new reading of its master if that answers.
+  [[nodiscard]] virtual boost::asio::awaitable<Result<SiteState>> ask_other_site(InstanceKey /*member*/) {
+    co_return make_error(Errc::unsupported, "the cluster is not paired");
+  }
   // Whether a declaration would outlast the call.
   [[nodiscard]] virtual bool keeps_declarations() const = 0;
   // Replaces or ends the declaration of the master's cluster, and returns when that is stored.

@@ -75,7 +75,7 @@ Changes outside_channel_changes(const ServerState& master, const OutsideSource& 
   return changes;
 }
 
-Done connect_to_source(Operation& operation, Server& master, OutsideSource source) {
+Done create_outside_channel(Operation& operation, Server& master, OutsideSource source) {
   auto done = Result<void>();
   const auto* const present = outside_channel(master.state, source.server, operation.options);
   const auto present_name = present == nullptr ? std::string(outside_channel_name) : present->name;
@@ -89,23 +89,27 @@ Done connect_to_source(Operation& operation, Server& master, OutsideSource sourc
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     done = co_await operation.attempt(master, changes[at]);
   }
-  if (!done || master.connect_options().model) {
-    co_return done;
+  co_return done;
+}
+
+Done await_source(Operation& operation, Server& master, InstanceKey source) {
+  if (master.connect_options().model) {
+    co_return Result<void>();
   }
   // The source sends its first event once it has accepted the position.
   const std::function<bool(const ServerState&)> is_decided = [&](const ServerState& state) {
-    const auto* const channel = outside_channel(state, source.server, operation.options);
+    const auto* const channel = outside_channel(state, source, operation.options);
     return channel == nullptr || channel->last_io_errno != 0 ||
            (channel->io_thread == ThreadState::running && !channel->read_coordinates.file.empty());
   };
   const auto deadline = Clock::now() + operation.options.start_timeout;
   const auto decided = co_await await_state(operation, master, is_decided, deadline);
-  const auto* const channel = outside_channel(master.state, source.server, operation.options);
+  const auto* const channel = outside_channel(master.state, source, operation.options);
   if (!decided || (*decided && channel != nullptr && channel->last_io_errno == 0)) {
-    co_return decided ? done : decided.error();
+    co_return decided ? Result<void>() : decided.error();
   }
   co_return refusal(
-      "{} cannot replicate from {}: {}", master.key(), source.server,
+      "{} cannot replicate from {}: {}", master.key(), source,
       channel == nullptr || channel->last_io_error.empty() ? "it has not connected in time" : channel->last_io_error);
 }
 

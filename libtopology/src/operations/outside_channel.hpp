@@ -37,8 +37,10 @@ void copy_settings(const ReplicationChannel& channel, OutsideSource& source);
 [[nodiscard]] Changes outside_channel_changes(const ServerState& master, const OutsideSource& source,
                                               mysql::Credentials account,
                                               mysql::ThreadsAfterChange threads = mysql::ThreadsAfterChange::both);
-// Replaces any channel from that source or with that name, and returns when the source has accepted the position.
-[[nodiscard]] Done connect_to_source(Operation& operation, Server& master, OutsideSource source);
+// Replaces any channel from that source or with that name.
+[[nodiscard]] Done create_outside_channel(Operation& operation, Server& master, OutsideSource source);
+// Returns when the source has accepted the position of that channel.
+[[nodiscard]] Done await_source(Operation& operation, Server& master, InstanceKey source);
 
 // Both apply the relay log first, because the source may have purged those transactions.
 [[nodiscard]] Done stop_outside_channel(Operation& operation, Server& server, ReplicationChannel channel);

@@ -9,10 +9,4 @@ namespace topology::operations {
 [[nodiscard]] boost::asio::awaitable<Report> predict_takeover(Request request, std::shared_ptr<const Topology> topology,
                                                               Options options);
 
-// Whether the master of the source's site is read-only, and replicates from this master's cluster. False if it cannot
-// be read.
-[[nodiscard]] boost::asio::awaitable<bool> is_fed_by_own_standby(InstanceKey master, InstanceKey source,
-                                                                 std::shared_ptr<const Topology> topology,
-                                                                 Options options);
-
 }  // namespace topology::operations

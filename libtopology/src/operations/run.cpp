@@ -38,6 +38,8 @@ Function function_of(Kind kind) {
       return {end_source};
     case Kind::promote:
       return {promote_standby};
+    case Kind::switch_site:
+      return {[](Operation&, Server&) -> Done { co_return refusal("switch-site needs a supervisor"); }};
     case Kind::repair:
       return {repair};
     case Kind::move:

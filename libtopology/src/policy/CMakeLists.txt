@@ -27,6 +27,7 @@ target_sources(topology_supervisor PRIVATE
   operation_locks.cpp
   guests.cpp
   outside_sources.cpp
+  site_pairs.cpp
   plan.cpp
   planning.cpp
   policy.cpp

@@ -14,7 +14,11 @@ BOOST_DESCRIBE_STRUCT(RewindProgress, (),
 BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
 BOOST_DESCRIBE_STRUCT(OutsideSource, (),
                       (server, channel, tls, is_standby, former_master, is_closing, options, filters_process,
-                       next_server, site, domains, was_standby, is_promoting, defect, stalled_since))
+                       next_server, site, domains, was_standby, is_promoting, defect, stalled_since, is_replaced,
+                       is_drill, closed_at_promotion))
+BOOST_DESCRIBE_STRUCT(SitePair::Change, (), (id, requested_by, promotions))
+BOOST_DESCRIBE_STRUCT(SitePair, (),
+                      (cluster, link, address, alias, master, members, promotions, is_drill, other_promotions, change))
 
 }  // namespace topology
 
@@ -52,7 +56,8 @@ BOOST_DESCRIBE_STRUCT(ClusterRecord, (),
                       (master, since, started, wait_count, timeout_ms, waits_after_sync, replicas, events,
                        missing_events, durability, holders, members, notes, successor, term_number, has_former_source,
                        interrupted, limits_timeout, master_address, departed, restoration, source, undeclared_sources,
-                       is_closed_by_hand, log_starts, stream, second_writers, starts, guests, is_fed_by_own_standby))
+                       is_closed_by_hand, log_starts, stream, second_writers, starts, guests, is_fed_by_own_standby,
+                       pair, unpaired_standby_seen))
 
 namespace {
 

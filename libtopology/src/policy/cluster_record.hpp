@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/site_pair.hpp"
 #include "policy/member_note.hpp"
 #include "recovery/write_term.hpp"
 #include "topology/detail/outside_source.hpp"
@@ -125,6 +126,8 @@ struct ClusterRecord {
   std::vector<MemberStart> starts{};
   std::vector<Guest> guests{};
   bool is_fed_by_own_standby = false;  // it is a standby too, so no site takes writes
+  std::optional<SitePair> pair{};
+  std::chrono::sys_days unpaired_standby_seen{};  // see operations::announce_standby()
 
   [[nodiscard]] bool is_standby() const noexcept { return source && source->is_standby; }
   [[nodiscard]] bool waits_too_long() const noexcept { return limits_timeout && timeout_ms.actual > timeout_ms.wanted; }
@@ -173,7 +176,7 @@ struct ClusterRecord {
     return rules().manages_semi_sync || wait_count.wanted > 0 || !events.empty() || !missing_events.empty();
   }
   [[nodiscard]] bool is_worth_storing() const noexcept {
-    return has_settings() || successor || members.size() > 1 || !notes.empty() || source || !starts.empty();
+    return has_settings() || successor || members.size() > 1 || !notes.empty() || source || pair || !starts.empty();
   }
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

@@ -40,6 +40,7 @@ struct FleetView {
   std::shared_ptr<const MemberNotes> notes = std::make_shared<const MemberNotes>();
   bool are_recoveries_disabled = false;         // as the global switch was last read
   std::shared_ptr<const KnownLogins> logins{};  // may be null
+  std::shared_ptr<const SiteAnswers> sites = std::make_shared<const SiteAnswers>();
 
   // Null for an unknown server.
   [[nodiscard]] const Node* find(const InstanceKey& server) const {

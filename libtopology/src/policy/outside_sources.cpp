@@ -6,6 +6,7 @@
 #include "core/server_start.hpp"
 #include "operations/outside_channel.hpp"
 #include "policy/guests.hpp"
+#include "policy/site_pairs.hpp"
 #include "topology/remedy.hpp"
 
 namespace topology::supervisor {
@@ -138,7 +139,9 @@ class OutsideChannelRules {
                                         : "it has not been made read-only yet");
       repair.activity = seen.read_only ? Activity::completion : Activity::fence;
       make(repair, [closes = !seen.read_only](const ServerState& now) {
-        return closes ? Changes{mysql::SetWriteAccess{mysql::WriteAccess::super_read_only}}
+        // read_only waits for the commits that wait for a replica.
+        return closes ? Changes{mysql::EndClientSessions(), mysql::SetWriteAccess{mysql::WriteAccess::super_read_only},
+                                mysql::EndClientSessions()}
                       : Changes(now.read_only && now.semi_sync.master_enabled ? 1 : 0, mysql::SemiSyncSource());
       });
     }
@@ -160,10 +163,11 @@ class OutsideChannelRules {
   }
 
   // For a channel that is running: set-source lets it apply its relay log, and creates it again.
-  void replace(const Node& master, std::string problem) {
+  Repair& replace(const Node& master, std::string problem) {
     auto& repair = add(Kind::source_channel, master, std::move(problem));
     repair.operation.emplace(record_.is_standby() ? "set-standby-source" : "set-source", master.key());
     repair.operation->value = record_.source->server.to_string();
+    return repair;
   }
 
   void keep_channel(const Node& master) {
@@ -172,7 +176,11 @@ class OutsideChannelRules {
     const auto* const channel = outside_channel(*master.instance(), source.server, options_);
     const bool has_account = operations::account_for(source.server, options_).has_value();
     const bool is_named = channel != nullptr && channel->name == outside_channel_name;
-    if (!source.defect.empty()) {
+    if (source.is_replaced) {
+      auto& point = replace(master, "the other site has replaced this one, which does not replicate from it yet").point;
+      point.action.reset();
+      point.remedy = format("{} {} --standby", client_command("set-source", state_.cluster.alias), source.server);
+    } else if (!source.defect.empty()) {
       auto& point = add(Kind::source_broken, master, "it " + source.defect).point;
       point.action = conditional({"rebuild", master.key()});
       point.remedy = client_command(*point.action) + "; then rebuild each of its replicas";
@@ -320,8 +328,9 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
   const auto lag = source ? lag_behind_source(master, source->stalled_since, view.now) : std::nullopt;
   readiness.source = source ? std::optional(SourceStatus{source->server, source->is_standby, lag}) : std::nullopt;
   readiness.guests = guests_of(record, view);
+  add_other_site(readiness, cluster, master, view);
   if (record.is_standby()) {
-    if (record.is_fed_by_own_standby) {
+    if (record.is_fed_by_own_standby && !record.pair) {
       auto& point = points.emplace_back(
           Severity::weakens, Kind::other_site, master.key(),
           format("no site takes writes, because its source {} is a standby of this cluster", source->server));
@@ -404,10 +413,17 @@ ClusterRecord with_source(ClusterRecord record, std::optional<OutsideSource> sou
     others.push_back({record.source->server});
   }
   std::erase_if(others, [&](const UndeclaredSource& each) { return source && each.server == source->server; });
+  if (auto& pair = record.pair; pair && was_standby && !source) {
+    ++pair->promotions;
+    pair->is_drill = record.source->is_drill;
+  } else if (pair && source && source->is_standby && source->server != pair->master) {
+    pair->address = source->server;
+  }
   record.source = std::move(source);
   record.is_closed_by_hand = record.is_fed_by_own_standby = false;
   if (record.is_standby()) {
     std::ranges::move(std::exchange(record.events, {}), std::back_inserter(record.missing_events));
+    record.unpaired_standby_seen = {};
     return declared(std::move(record), {});
   }
   if (was_standby) {

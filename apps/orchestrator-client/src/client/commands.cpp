@@ -130,6 +130,8 @@ constexpr std::array table{
   Command{"ack-cluster-recoveries", recovery, Effect::changes, "ack-recovery/cluster/{cluster}?comment={reason}", Output::details_line, "", "Acknowledge the recoveries of a cluster"},
   Command{"ack-errant-transactions", recovery, Effect::changes, "ack-errant-transactions/{instance}?comment={reason}", Output::message, "", "A synonym of accept-data"},
   Command{"switch-site", recovery, Effect::recovers, "switch-site/{cluster}/{to}{?recovery}", Output::steps, "", "Move the writes from a cluster to its standby, without losing a transaction"},
+  Command{"pair-sites", recovery, Effect::changes, "pair-sites/{cluster}/{to}", Output::steps, "", "Let the groups of a cluster and its standby reach each other"},
+  Command{"unpair-sites", recovery, Effect::changes, "unpair-sites/{cluster}", Output::steps, "", "End the pair of sites at this cluster"},
   Command{"protect", recovery, Effect::changes, "protect/{cluster}?owner={owner}{&protection}", Output::message, "", "Recover a cluster automatically, whatever the configuration says"},
   Command{"unprotect", recovery, Effect::changes, "unprotect/{cluster}", Output::message, "", "End protect and override Protect; only RecoverMasterClusterFilters still applies"},
   Command{"pause", recovery, Effect::changes, "pause/{cluster}?owner={owner}&reason={reason}{&duration}", Output::message, "", "Suspend the automatic recoveries and repairs of a cluster (default: 1h)"},

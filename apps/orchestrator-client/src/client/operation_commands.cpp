@@ -2,6 +2,7 @@
 #include "client/operation_commands.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 
 #include "topology/operations/table.hpp"
@@ -67,15 +68,13 @@ std::string_view topic_of(const operations::OperationRow& row) {
 }  // namespace
 
 std::vector<Command> operation_commands() {
-  static const std::vector<std::string> endpoints = [] {
-    std::vector<std::string> all;
-    for (const auto& row : operations::table) all.push_back(operation_endpoint(row));
-    return all;
-  }();
+  static const auto endpoints =
+      operations::table | std::views::transform(operation_endpoint) | std::ranges::to<std::vector>();
   std::vector<Command> planned;
-  for (const auto& row : operations::table) {
-    planned.push_back({row.name, topic_of(row), row.changes_servers() ? Effect::recovers : Effect::reads,
-                       endpoints[planned.size()], Output::report, "", row.help, &row});
+  for (const auto& [row, endpoint] : std::views::zip(operations::table, endpoints)) {
+    if (row.kind == operations::Kind::switch_site) continue;  // its command names both sites
+    planned.push_back({row.name, topic_of(row), row.changes_servers() ? Effect::recovers : Effect::reads, endpoint,
+                       Output::report, "", row.help, &row});
   }
   Command switchover = *std::ranges::find(planned, "graceful-master-takeover-auto", &Command::name);
   switchover.name = "switchover";

@@ -97,6 +97,12 @@ struct Screen {
       rows.push_back({key_text(guest.key), guest.is_standby ? "standby" : "guest", key_text(guest.source),
                       shown_lag(guest.lag), "-", guest.is_replicating ? "ok" : "broken"});
     }
+    if (const auto& site = cluster.other_site; site && !site->is_standby) {
+      rows.push_back({key_text(site->master), site->answers ? "primary" : "other site", "-", "-", "-",
+                      !site->answers       ? "unknown"
+                      : site->takes_writes ? "ok"
+                                           : "read-only"});
+    }
     if (rows.size() > 1) text += "\n" + aligned(rows);
     text += cluster.origins.empty() ? "" : "\n";
     for (const auto& origin : cluster.origins) text += "From " + escaped(origin) + "\n";

@@ -5,19 +5,10 @@
 #include <string>
 #include <thread>
 
+#include "client/request_id.hpp"
 #include "client/run.hpp"
 
 namespace orchestrator::client {
-
-[[nodiscard]] std::string new_request_id();
-
-// Calls with an id, so that the request survives the loss of the leader. A group keeps no operations until each of its
-// nodes has run release 0.8 or later, so the call is then made without one.
-auto call_with_id(auto call) {
-  auto result = call(new_request_id());
-  const bool needs_none = !result && result.error().message.starts_with("operations are kept once");
-  return needs_none ? call("") : result;
-}
 
 // From a second after its construction on, polls running-operations on a thread of its own and passes each new step
 // of the operation named tag() to `show`. Failed polls are ignored. The destructor waits for a poll, two seconds at

@@ -110,6 +110,7 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"follow-operation", follow_operation},
   {"kv-status", [](In in) { return store_lines(in.api.wait(in.api->stores(in.cluster()))); }},
   {"operations", list_operations},
+  {"pair-sites", pair_with_standby},
   {"pause", pause_cluster},
   {"promote", run_operation},
   {"protect", protect_cluster},
@@ -134,6 +135,7 @@ constexpr auto typed_rows = std::to_array<TypedRow>({
   {"switch-site", change_site},
   {"switchover", run_operation},
   {"undrain", undrain_servers},
+  {"unpair-sites", [](In in) { return in.api.message_of(in.api->unpair_site(in.cluster())); }},
   {"unprotect", [](In in) { return in.api.message_of(in.api->unprotect(in.cluster())); }},
   {"what-if", [](In in) { return what_if_lines(in.api.wait(in.api->what_if_outage({in.options.kill, in.options.kill_dc}))); }},
 });

@@ -49,6 +49,12 @@ AsyncCommand drain;
 AsyncCommand undrain;
 AsyncCommand retire_servers;
 
+// sites.cpp
+AsyncCommand describe_site;
+AsyncCommand invite_site;
+AsyncCommand pair_site;
+AsyncCommand unpair_site;
+
 // operation_history.cpp
 // Of ?cluster=; nothing if there is none.
 [[nodiscard]] std::variant<Reply, std::optional<topology::ClusterId>> cluster_in_query(const Call& call,

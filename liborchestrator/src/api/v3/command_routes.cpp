@@ -39,7 +39,7 @@ struct CommandRoute {
 
 constexpr auto optional_texts = std::to_array<std::string_view>(
     {"allow", "clusters", "durability", "rebuild", "writeAloneAfter", "instances", "dc", "owner", "duration", "timeout",
-     "tag", "id", "expectedTopology", "password", "position"});
+     "tag", "id", "expectedTopology", "password", "position", "source"});
 
 std::vector<CommandRoute> reading_routes() {
   return {
@@ -47,6 +47,7 @@ std::vector<CommandRoute> reading_routes() {
       {"blocked-recoveries", "blocked-recoveries", control::blocked_recoveries},
       {"clusters/:clusterHint/explanation", "explain", control::explain},
       {"clusters/:clusterHint/readiness", "failover-readiness", control::readiness},
+      {"clusters/:clusterHint/site", "site", control::describe_site},
       {"clusters/:clusterHint/stores", "kv-status", control::kv_status},
       {"detections", "audit-failure-detection", control::audit_failure_detection, {"id", "clusterAlias", "page"}},
       {"event-log", "event-log", control::await_events},
@@ -93,6 +94,8 @@ std::vector<CommandRoute> action_routes() {
        {"designatedHost", "designatedPort"},
        {},
        recovery_flags},
+      {"clusters/:clusterHint/invite-site", "invite-site", control::invite_site},
+      {"clusters/:clusterHint/pair-site", "pair-site", control::pair_site, {}, {"invitation"}, {"source"}},
       {"clusters/:clusterHint/pause", "pause", control::pause_cluster, {}, {"reason"}, {"duration", "owner"}},
       {"clusters/:clusterHint/prepare-replica",
        "prepare-replica",
@@ -108,6 +111,7 @@ std::vector<CommandRoute> action_routes() {
        {"durability", "rebuild", "writeAloneAfter", "owner"}},
       {"clusters/:clusterHint/publish", "submit-masters-to-kv-stores", control::submit_masters},
       {"clusters/:clusterHint/resume", "resume", control::resume_cluster},
+      {"clusters/:clusterHint/unpair-site", "unpair-site", control::unpair_site},
       {"clusters/:clusterHint/unprotect", "unprotect", control::unprotect_cluster},
       {"clusters/:clusterName/set-alias", "set-cluster-alias", control::set_cluster_alias, {}, {"alias"}},
       {"discover", "discover", control::discover, {"host", "port"}},

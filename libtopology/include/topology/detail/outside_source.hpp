@@ -1,6 +1,7 @@
 // A server outside a cluster from which the cluster's master replicates.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -33,6 +34,13 @@ struct OutsideSource {
   bool is_promoting = false;                 // promote has stopped the channel
   std::string defect{};                      // why the master needs a rebuild. It has no channel until then
   std::chrono::sys_seconds stalled_since{};  // when it was last current; zero while the channel replicates
+  // The paired site was promoted while this one was the primary. The data has not been compared, so there is no
+  // channel.
+  bool is_replaced = false;
+  bool is_drill = false;  // with is_promoting; see SitePair
+  // SitePair::other_promotions when this site stopped taking writes. While that lasts, the other site has none of its
+  // own.
+  std::optional<std::uint64_t> closed_at_promotion{};
 
   friend bool operator==(const OutsideSource&, const OutsideSource&) = default;
 };

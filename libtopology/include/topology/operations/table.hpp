@@ -54,7 +54,8 @@ enum class Kind {
   rehearse_rescue,
   set_source,
   remove_source,
-  promote
+  promote,
+  switch_site
 };
 
 // What distinguishes the rows of one kind: a switch, or the method of a move.
@@ -105,7 +106,8 @@ struct OperationRow {
 
   // The caller names a cluster, and the request's instance is its master.
   [[nodiscard]] constexpr bool is_for_cluster() const noexcept {
-    return kind == Kind::takeover || kind == Kind::set_source || kind == Kind::remove_source || kind == Kind::promote;
+    return kind == Kind::takeover || kind == Kind::set_source || kind == Kind::remove_source || kind == Kind::promote ||
+           kind == Kind::switch_site;
   }
   // The others only read.
   [[nodiscard]] constexpr bool changes_servers() const noexcept {
@@ -251,6 +253,8 @@ inline constexpr std::array table{
                  "End a cluster's replication from its outside source"},
     OperationRow{"promote", "", Kind::promote, Variant::plain, Given::none, Given::none, Value::none, Scope::cluster, Answer::instance, "",
                  "Make a standby cluster writable, once it has all that its read-only source has"},
+    OperationRow{"switch-site", "", Kind::switch_site, Variant::plain, Given::none, Given::optional, Value::source, Scope::cluster, Answer::instance, "",
+                 "Move the writes from a cluster to its paired standby, without losing a transaction"},
 };
 // clang-format on
 

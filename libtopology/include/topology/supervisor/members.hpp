@@ -72,6 +72,15 @@ struct SourceStatus {
   std::optional<std::chrono::seconds> lag{};  // see GuestStatus
 };
 
+// The cluster with which this one is paired. Unless its group answers, only the names are known.
+struct OtherSiteStatus {
+  std::string alias{};
+  InstanceKey master{};
+  bool is_standby = false;
+  bool takes_writes = false;
+  bool answers = false;
+};
+
 // In the order of the enumerators.
 inline constexpr auto member_role_names = enum_names<MemberStatus::Role>;
 inline constexpr auto member_state_names = enum_names<MemberStatus::State>;

@@ -34,6 +34,20 @@ struct HookPort {
   std::function<void(const std::string& recovery_uid)> cancel = [](const std::string&) {};
 };
 
+// With `fresh`, the site's master is read again.
+enum class SiteReading { recent, fresh };
+
+// Reaches the supervisor of another site, by the link that Supervisor::pair_site() was given. Each call must end within
+// seconds. An error must not contain the link.
+struct SitePort {
+  // Returns the text of its Supervisor::describe_site().
+  std::function<boost::asio::awaitable<Result<std::string>>(std::string link, SiteReading)> describe{};
+  // Runs this promotion there, on the cluster's present master. It continues if the call ends first.
+  std::function<boost::asio::awaitable<Result<operations::Report>>(std::string link, operations::Request)> promote{};
+  // Likewise, as a dry run.
+  std::function<boost::asio::awaitable<Result<operations::Report>>(std::string link, operations::Request)> predict{};
+};
+
 // Called on the supervisor's executor. They must not block. on_log must not throw; an exception of the others is
 // logged, and interrupts nothing.
 struct SupervisorEvents {
@@ -91,6 +105,10 @@ struct SupervisorPorts {
 
   // For readiness and what-if. It must return within a second or two. May be empty.
   std::function<boost::asio::awaitable<ProgramReadiness>()> check_program;
+
+  SitePort other_sites;  // needed only for a pair of sites with two supervisors
+  // Called when a standby has passed all checks of its promotion. An error refuses the promotion. May be empty.
+  std::function<boost::asio::awaitable<Result<void>>()> before_promotion;
 };
 
 }  // namespace topology::supervisor

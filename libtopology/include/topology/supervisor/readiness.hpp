@@ -150,10 +150,11 @@ struct ReadinessPoint {
     unconfirmed,          // the state was restored, and the cluster's master is not evident
     reopened,             // RecoverNonWriteableMaster has recently undone a change of read_only
     undeclared,           // the cluster is recovered automatically, and has no durability
-    other_site,           // a standby or a former primary takes writes, or cannot be read after an outage
+    other_site,           // no site takes writes, both do, or the standby cannot be read after an outage
     admission,            // the successor would refuse clients that the master admits
     data_in_doubt,        // the rows of the master may differ from those of the other members
     lost_host,            // a crashed master would be replaced, but not one whose host is lost
+    site_pair,            // the cluster's standby is not paired with it, or the other site's group does not answer
   };
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
@@ -208,6 +209,7 @@ struct ClusterReadiness {
   Durability durability = Durability::undeclared;
   std::optional<SourceStatus> source{};
   std::vector<GuestStatus> guests{};
+  std::optional<OtherSiteStatus> other_site{};
 
   // If the master failed now, it would be replaced and its successor published, without any command.
   [[nodiscard]] bool is_ready() const noexcept;

@@ -137,7 +137,10 @@ Done attach_to_source(Operation& operation, Server& master, Server& donor, Outsi
     done = co_await store_declaration(operation, master, source);
   }
   if (done) {
-    done = co_await connect_to_source(operation, master, std::move(source));
+    done = co_await create_outside_channel(operation, master, source);
+  }
+  if (done) {
+    done = co_await await_source(operation, master, source.server);
   }
   co_return done;
 }

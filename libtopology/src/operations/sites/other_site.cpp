@@ -2,7 +2,7 @@
 #include "operations/sites/other_site.hpp"
 
 #include "core/outside_channels.hpp"
-#include "operations/prediction.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 
@@ -113,13 +113,33 @@ asio::awaitable<Result<OtherSite>> read_other_site(const Operation& operation, c
   co_return site;
 }
 
-asio::awaitable<bool> is_fed_by_own_standby(InstanceKey master, InstanceKey source,
-                                            std::shared_ptr<const Topology> topology, Options options) {
-  Operation operation(co_await asio::this_coro::executor, {"promote", master}, std::move(topology), std::move(options),
-                      Ports());
-  const auto own = co_await read_own_site(operation, operation.server(master));
-  const auto other = co_await read_other_site(operation, own, std::move(source));
-  co_return other && other->reverse_channel;
+bool OtherSite::has_one_of(std::span<const ServerIdentity> servers) const {
+  return std::ranges::any_of(path, [&](const SiteServer& each) {
+    return std::ranges::any_of(servers, [&](const ServerIdentity& server) { return each.is(server); });
+  });
+}
+
+OtherSite as_other_site(const SiteState& standby) {
+  const auto& reading = *standby.reading;
+  SiteServer master{.hostname = reading.identity.hostname,
+                    .data_directory = reading.identity.data_directory,
+                    .has_gtids = reading.has_gtids,
+                    .offers_tls = reading.offers_tls};
+  auto& state = master.state;
+  state.key = standby.master;
+  state.version = parse_server_version(reading.version, "");
+  state.server_id = reading.identity.server_id;
+  state.server_uuid = reading.identity.server_uuid;
+  state.read_only = !standby.takes_writes;
+  state.executed = reading.executed;
+  state.binlog_state = recovery::mariadb_position(reading.executed);
+  state.received = reading.received;
+  state.purged = reading.purged;
+  ReplicationChannel channel;
+  channel.io_thread = channel.sql_thread = standby.is_replicating ? ThreadState::running : ThreadState::stopped;
+  channel.last_io_error = reading.channel_error;
+  channel.behind_source = standby.lag;
+  return {.path = {std::move(master)}, .reverse_channel = std::move(channel)};
 }
 
 asio::awaitable<std::vector<InstanceKey>> list_site(const Operation& operation, const OwnSite& own,

@@ -1,6 +1,7 @@
 // Finds the master of the site from which a cluster replicates.
 #pragma once
 
+#include "core/site_pair.hpp"
 #include "operations/sites/site_server.hpp"
 
 namespace topology::operations {
@@ -20,6 +21,7 @@ struct OtherSite {
 
   [[nodiscard]] const SiteServer& source() const { return path.front(); }
   [[nodiscard]] const SiteServer& master() const { return path.back(); }
+  [[nodiscard]] bool has_one_of(std::span<const ServerIdentity> servers) const;
 };
 
 [[nodiscard]] boost::asio::awaitable<OwnSite> read_own_site(const Operation& operation, const Server& master);
@@ -27,10 +29,13 @@ struct OtherSite {
 [[nodiscard]] boost::asio::awaitable<Result<OtherSite>> read_other_site(const Operation& operation, const OwnSite& own,
                                                                         InstanceKey source);
 
+// A standby as its own group has read it. It has SiteState::reading.
+[[nodiscard]] OtherSite as_other_site(const SiteState& standby);
+
 // The servers of the path, and their replicas outside this cluster, that can be read.
 [[nodiscard]] boost::asio::awaitable<std::vector<InstanceKey>> list_site(const Operation& operation, const OwnSite& own,
                                                                          const OtherSite& other);
-// The only standby that is connected to this cluster.
+// For a cluster that is not paired: the only standby that is connected to it.
 [[nodiscard]] boost::asio::awaitable<std::optional<InstanceKey>> find_own_standby(const Operation& operation,
                                                                                   const OwnSite& own);
 

@@ -41,6 +41,7 @@ class Declaration {
     wanted_.channel = outside_channel_name;
     wanted_.is_standby = operation.row->variant == Variant::on;
     wanted_.is_closing = wanted_.is_standby && !master.state.read_only;
+    wanted_.closed_at_promotion = before_ && wanted_.is_standby ? before_->closed_at_promotion : std::nullopt;
   }
 
   Done run() {
@@ -62,8 +63,11 @@ class Declaration {
       co_return done;
     }
     operation_.report.message =
-        format("{} {} from {}{}", master_.key(), is_dry_run() ? "would replicate" : "replicates", wanted_.server,
-               wanted_.is_standby ? ", and its cluster is a read-only standby" : "");
+        format("{} {} from {}{}", master_.key(),
+               is_dry_run()          ? "would replicate"
+               : is_address_pending_ ? "will replicate"
+                                     : "replicates",
+               wanted_.server, wanted_.is_standby ? ", and its cluster is a read-only standby" : "");
     done = co_await connect();
     co_return done;
   }
@@ -86,12 +90,18 @@ class Declaration {
       co_return done;
     }
     done = co_await read_source();
-    if (!done && wanted_.is_closing && done.error().code != Errc::access_denied) {
+    if (const auto pair = operation_.terms().site_pair(master_.key()); pair && wanted_.is_standby) {
+      if (other_ && !other_->has_one_of(pair->members)) {
+        co_return refusal("{} does not belong to {}, the site that this cluster is paired with; use unpair-sites first",
+                          wanted_.server, pair->alias);
+      }
+      if (wanted_.is_closing) {
+        done = co_await ask_paired_standby(std::move(done));
+      }
+    } else if (!done && wanted_.is_closing && done.error().code != Errc::access_denied) {
       done = co_await read_standby_instead(done.error());
     }
-    done = done ? check_other_side(operation_, master_, own_, wanted_, *other_)
-                : operation_.refuse(Refusal::replication_account, "{} cannot be checked from this node: {}",
-                                    wanted_.server, text_of(done.error()));
+    done = done ? check_other_side(operation_, master_, own_, wanted_, *other_) : refuse_unchecked(done.error());
     if (done) {
       done = co_await take_settings();
     }
@@ -103,6 +113,41 @@ class Declaration {
       wanted_.former_master = master_.key();
     }
     co_return done;
+  }
+
+  // A primary that has been closed could not be opened again without a reading of the other site.
+  Result<void> refuse_unchecked(const Error& error) {
+    auto reason = format("{} cannot be checked from this node: {}", wanted_.server, text_of(error));
+    if (error.code == Errc::access_denied) {
+      reason += "; give the source's account as ReplicationUser in an entry of Servers";
+    } else if (wanted_.is_closing && !own_.readers.empty()) {
+      return refusal("{}; if it leads to a standby only after the promotion, use switch-site", reason);
+    }
+    return operation_.refuse(Refusal::replication_account, "{}", reason);
+  }
+
+  // The master of a standby is not published, so the address of its clients may lead nowhere until its promotion. A
+  // proxy accepts connections meanwhile.
+  Done ask_paired_standby(Result<void> read) {
+    const auto standby = co_await operation_.terms().ask_other_site(master_.key());
+    if (!standby || !standby->is_standby) {
+      co_return read;
+    }
+    wanted_.closed_at_promotion = standby->promotions;
+    const bool is_wrong = !read && (read.error().code == Errc::access_denied || read.error().is_port_closed);
+    if (!standby->reading || (other_ && other_->reverse_channel) ||
+        (is_wrong && !operation_.request.allows(Refusal::replication_account))) {
+      co_return read;
+    }
+    auto site = as_other_site(*standby);
+    if (!other_) {
+      is_address_pending_ = true;
+      needs_tls_ = site.master().offers_tls;
+    } else if (!other_->source().is(standby->reading->identity)) {
+      site.path.insert(site.path.begin(), other_->source());
+    }
+    other_ = std::move(site);
+    co_return Result<void>();
   }
 
   Done read_source() {
@@ -122,7 +167,7 @@ class Declaration {
     co_return Result<void>();
   }
 
-  // The master of a standby is not published, so the address of its clients leads nowhere until its promotion.
+  // Without a pair, the standby's master must be the source until its address leads there.
   Done read_standby_instead(Error failure) {
     const auto standby = co_await find_own_standby(operation_, own_);
     if (!standby || !account_for(*standby, operation_.options)) {
@@ -185,7 +230,7 @@ class Declaration {
   Done close() {
     auto done = Result<void>();
     const bool was_writable = !master_.state.read_only;
-    if (was_writable) {
+    if (was_writable || (before_ && before_->is_replaced)) {
       done = co_await stop_events(operation_, master_);
       operation_.keep(master_);
     }
@@ -223,12 +268,15 @@ class Declaration {
     if (!other_ && had_channel_ && present_channel()->name == outside_channel_name) {
       co_return Result<void>();  // the configured account could not be tried
     }
-    if (wanted_.was_standby && !is_dry_run()) {
+    if (wanted_.was_standby && !is_dry_run() && !is_address_pending_) {
       co_await await_standby();
     }
     // The record may add the filters of a channel that an old master had.
     const auto declared = is_dry_run() ? wanted_ : outside_source_of(operation_, master_).value_or(wanted_);
-    const auto done = co_await connect_to_source(operation_, master_, declared);
+    auto done = co_await create_outside_channel(operation_, master_, declared);
+    if (done && !is_address_pending_) {
+      done = co_await await_source(operation_, master_, declared.server);
+    }
     if (done || had_channel_) {
       co_return done;
     }
@@ -250,6 +298,7 @@ class Declaration {
   std::optional<OtherSite> other_;  // nothing if the source cannot be read, and the request overrides that
   bool needs_tls_ = false;
   bool had_channel_ = false;
+  bool is_address_pending_ = false;  // it leads to the other site after that has been promoted
 };
 
 }  // namespace

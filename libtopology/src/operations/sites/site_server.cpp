@@ -230,7 +230,7 @@ Reading<SiteServer> read_with(const Operation& operation, mysql::ConnectOptions 
 
 }  // namespace
 
-bool SiteServer::is(const Instance& server) const {
+bool SiteServer::is(const ServerIdentity& server) const {
   return state.version.is_mariadb() ? server.server_id == state.server_id && server.hostname == hostname &&
                                           server.data_directory == data_directory
                                     : server.server_uuid == state.server_uuid;

@@ -23,7 +23,8 @@ struct SiteServer {
   std::vector<Replica> replicas{};  // if the account may list them
 
   [[nodiscard]] const InstanceKey& key() const noexcept { return state.key; }
-  [[nodiscard]] bool is(const Instance& server) const;
+  [[nodiscard]] bool is(const ServerIdentity& server) const;
+  [[nodiscard]] bool is(const Instance& server) const { return is(identity_of(server)); }
 };
 
 // Tries the replication account first, and the topology account if that one cannot see the channels. `log_files` has a

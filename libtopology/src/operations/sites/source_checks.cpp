@@ -180,7 +180,10 @@ Result<void> check_standby(const Operation& operation, const Server& master, con
                             "{} has none of the transactions of {}, which would stop taking writes", name,
                             master.key());
   }
-  if (const auto defect = find_defect(master, other); !defect.empty() && !transactions_of(master).empty()) {
+  // A site that has been replaced is closed already.
+  if (const auto defect = find_defect(master, other);
+      !defect.empty() && !transactions_of(master).empty() &&
+      !outside_source_of(operation, master).value_or(OutsideSource()).is_replaced) {
     return operation.refuse(
         Refusal::errant_transactions,
         "{} {}, so it could follow only after a rebuild; close it all the same, and then rebuild it", master.key(),

@@ -1,7 +1,8 @@
 // Promotes a standby once the other site's master is proved to be closed.
 //
-// Two sites that are standbys of each other may both be promoted at once. Each stops its channel before its last
-// reading of the other, and refuses if it finds the other's channel stopped. Both may fail, but both cannot succeed.
+// Two sites that are standbys of each other may both be promoted at once. Each shows its promotion before its last
+// reading of the other, and refuses if it finds the other's. Both may fail, but both cannot succeed. The sign is the
+// stopped channel and, between paired sites, the answer of the group.
 #include "core/pause.hpp"
 #include "engine/guards.hpp"
 #include "engine/waits.hpp"
@@ -159,15 +160,59 @@ class StandbyPromotion {
     co_return done;
   }
 
+  // A standby's group vouches for its servers. Returns what read_missing() does.
+  Result<TransactionSet> judge_paired_standby(const SiteState& other) {
+    const bool has_no_writes = source_.closed_at_promotion == other.promotions;
+    auto done = Result<void>();
+    if (other.is_promoting) {
+      done = lack_proof({Refusal::second_writer}, format("{} is being promoted", other.alias));
+    } else if (other.takes_writes) {
+      done = lack_proof({Refusal::second_writer, Refusal::data_loss}, format("{} takes writes", other.alias));
+    } else if (!other.reading && !has_no_writes) {
+      done = lack_proof({Refusal::data_loss},
+                        format("the master of {} cannot be read, so it may have transactions that {} lacks",
+                               other.alias, master_.key()));
+    }
+    if (!done) {
+      return done.error();
+    }
+    has_reverse_channel_ = true;
+    other_master_ = other.master;
+    // The successor of the master that was closed may lack what the other site has received.
+    const bool has_all = has_no_writes && source_.former_master == master_.key();
+    final_transactions_ = other.reading && !has_all ? other.reading->executed : TransactionSet();
+    return missing();
+  }
+
+  // The group of a paired primary makes a read-only master writable, unless it learns of this promotion.
+  Result<void> check_paired_primary(const Result<SiteState>& state, const Result<OtherSite>& other) {
+    if (!other && state && state->takes_writes) {
+      return lack_proof({Refusal::second_writer, Refusal::data_loss},
+                        format("{} takes writes; use switch-site", state->alias));
+    }
+    if (other && other->master().state.read_only && !other->reverse_channel && !(state && state->reaches_partner)) {
+      return lack_proof(
+          {Refusal::data_loss},
+          format("the two groups are not in contact, so {} may be made writable again", other->master().key()));
+    }
+    return {};
+  }
+
   // Returns the transactions of the other site's master that this one lacks; none if there is no proof.
   boost::asio::awaitable<Result<TransactionSet>> read_missing() {
+    const auto paired = co_await operation_.terms().ask_other_site(master_.key());
+    if (paired && paired->is_standby) {
+      co_return judge_paired_standby(*paired);
+    }
     const auto other = co_await read_other_site(operation_, own_, source_.server);
-    auto done =
-        other ? check_closed(*other)
-              : lack_proof({Refusal::data_loss},
-                           format("the source {} cannot be read ({}), so it may take writes, or have transactions "
-                                  "that {} lacks",
-                                  source_.server, text_of(other.error()), master_.key()));
+    auto done = operation_.terms().site_pair(master_.key()) ? check_paired_primary(paired, other) : Result<void>();
+    if (done) {
+      done = other ? check_closed(*other)
+                   : lack_proof({Refusal::data_loss},
+                                format("the source {} cannot be read ({}), so it may take writes, or have transactions "
+                                       "that {} lacks",
+                                       source_.server, text_of(other.error()), master_.key()));
+    }
     if (done && doubt_.empty()) {
       done = co_await check_rest_of_site(*other);
     }
@@ -252,6 +297,7 @@ class StandbyPromotion {
     const auto begun = Clock::now();
     auto intent = source_;
     intent.is_promoting = true;
+    intent.is_drill = std::ranges::contains(operation_.request.allow, info(Refusal::second_writer).name);
     auto done = co_await store_declaration(operation_, master_, std::move(intent));
     if (done) {
       done = co_await stop_channel();

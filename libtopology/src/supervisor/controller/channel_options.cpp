@@ -2,7 +2,7 @@
 #include "supervisor/controller/channel_options.hpp"
 
 #include "core/outside_channels.hpp"
-#include "operations/prediction.hpp"
+#include "operations/sites/site_readings.hpp"
 #include "supervisor/state/record_keeper.hpp"
 #include "topology/mysql/server_control.hpp"
 
@@ -36,15 +36,13 @@ boost::asio::awaitable<void> follow_channel_options(Context& context, ClusterId 
 
 boost::asio::awaitable<void> follow_source_site(Context& context, ClusterId cluster, InstanceKey master) {
   const auto view = context.view();
-  const auto source = view.record_of(cluster).source;
+  const auto source = view.record_of(cluster).source.value_or(OutsideSource()).server;
   const auto changed_at = view.changed_at(master);
-  auto options = context.policy.operations;
-  options.resolve = [&discovery = context.discovery](const InstanceKey& key) { return discovery.resolved(key); };
-  const bool leads_back =
-      source && co_await operations::is_fed_by_own_standby(master, source->server, view.topology, std::move(options));
-  if (!context.is_stopped && context.view().changed_at(master) == changed_at) {
+  const auto site = context.site_readings(master);
+  const auto leads_back = co_await site.is_fed_by_own_standby(source);
+  if (leads_back && !context.is_stopped && context.view().changed_at(master) == changed_at) {
     auto& record = context.keeper->records()[cluster];
-    record.is_fed_by_own_standby = leads_back && record.is_standby();
+    record.is_fed_by_own_standby = *leads_back && record.is_standby();
   }
 }
 

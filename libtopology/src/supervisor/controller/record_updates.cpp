@@ -161,7 +161,7 @@ void RecordUpdates::update_boundary(const Cluster& cluster, const FleetView& vie
         channel != nullptr && channel->is_replicating() ? channel->read_coordinates : BinlogCoordinates();
     const bool is_idle = std::exchange(source_positions_[cluster.id], position) == position && !position.empty();
     record.is_fed_by_own_standby = record.is_fed_by_own_standby && is_idle;
-    if (is_idle && record.is_standby()) {
+    if (is_idle && record.is_standby() && !record.pair) {
       context_.tasks.spawn("reading the source's site", follow_source_site(context_, cluster.id, master->key()));
     }
   }
@@ -219,7 +219,9 @@ RecordUpdates::Task RecordUpdates::update_master(const Cluster& cluster, const N
                                         .stream = record.stream,
                                         .second_writers = record.second_writers,
                                         .starts = record.starts,
-                                        .guests = record.guests}
+                                        .guests = record.guests,
+                                        .pair = record.pair,
+                                        .unpaired_standby_seen = record.unpaired_standby_seen}
                         : inherited(std::move(record), master.key());
     record.events = std::move(moved);
   }

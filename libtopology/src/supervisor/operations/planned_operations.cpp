@@ -109,17 +109,6 @@ Result<void> check_same_term(const InstanceKey& server, const recovery::WriteTer
                  now->writer);
 }
 
-SaveOutcome outcome_of(const std::string& id, const operations::Report& report) {
-  using enum SaveOutcome::Kind;
-  return {.id = id,
-          .kind = report.has_succeeded()                   ? done
-                  : report.end == operations::End::refused ? refused
-                                                           : failed,
-          .message = log_text(report.message),
-          .has_errors = report.has_errors(),
-          .promoted = report.is_promoted ? report.successor : std::nullopt};
-}
-
 // For the time in which an operation has changed a server, and has nothing to undo or to finish.
 SaveOutcome interrupted(const std::string& id) {
   return {.id = id,
@@ -151,6 +140,17 @@ asio::awaitable<void> unlock_after(asio::awaitable<void> probes, PlannedJob& job
 }
 
 }  // namespace
+
+SaveOutcome outcome_of(const std::string& id, const operations::Report& report) {
+  using enum SaveOutcome::Kind;
+  return {.id = id,
+          .kind = report.has_succeeded()                   ? done
+                  : report.end == operations::End::refused ? refused
+                                                           : failed,
+          .message = log_text(report.message),
+          .has_errors = report.has_errors(),
+          .promoted = report.is_promoted ? report.successor : std::nullopt};
+}
 
 operations::Options PlannedOperations::options() const {
   auto options = context_.policy.operations;
@@ -577,6 +577,14 @@ asio::awaitable<Result<std::set<std::string>>> PlannedOperations::journaled_ids(
     co_return journals.error();
   }
   std::set<std::string> ids;
+  if (!co_await context_.keeper->load()) {
+    co_return make_error(Errc::busy, "the records of the clusters cannot be read");
+  }
+  for (const auto& [cluster, record] : context_.keeper->stored()) {
+    if (record.pair && record.pair->change) {
+      ids.insert(record.pair->change->id);
+    }
+  }
   for (const auto& [uid, text] : *journals) {
     if (const auto stored = stored::from_text<StoredOperation>(text)) {
       ids.insert(stored->id);

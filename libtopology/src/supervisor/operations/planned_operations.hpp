@@ -75,4 +75,7 @@ class PlannedOperations : public std::enable_shared_from_this<PlannedOperations>
   bool is_loaded_ = false;
 };
 
+// What a later leader tells the caller of an operation with this id.
+[[nodiscard]] SaveOutcome outcome_of(const std::string& id, const operations::Report& report);
+
 }  // namespace topology::supervisor

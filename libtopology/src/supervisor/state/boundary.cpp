@@ -93,6 +93,16 @@ std::optional<OutsideSource> RecordKeeper::outside_source(const InstanceKey& mem
   return found == nullptr ? std::nullopt : found->second.source;
 }
 
+std::optional<SitePair> RecordKeeper::site_pair(const InstanceKey& member) const {
+  const auto* const found = record_of(member);
+  return found == nullptr ? std::nullopt : found->second.pair;
+}
+
+boost::asio::awaitable<Result<SiteState>> RecordKeeper::ask_other_site(InstanceKey member) {
+  const auto* const found = record_of(member);
+  return ask_site(found == nullptr ? ClusterId() : found->first);
+}
+
 // If the topology still shows the source as the top of the cluster, a probe first splits the two.
 RecordKeeper::Done RecordKeeper::declare(InstanceKey master, std::optional<OutsideSource> source) {
   const auto end = net::on_release([&] { declaring_.erase(master); });
@@ -101,6 +111,12 @@ RecordKeeper::Done RecordKeeper::declare(InstanceKey master, std::optional<Outsi
     const auto probed = co_await context_.discovery.refresh(master);
     if (!probed) {
       co_return probed.error();
+    }
+  }
+  if (const auto before = outside_source(master);
+      !source && before && before->is_standby && context_.before_promotion) {
+    if (const auto prepared = co_await context_.before_promotion(); !prepared) {
+      co_return prepared;
     }
   }
   const auto view = context_.view();

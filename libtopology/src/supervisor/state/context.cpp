@@ -60,4 +60,10 @@ boost::asio::awaitable<GlobalRecoveries> Context::read_global_switch() {
   co_return *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
 }
 
+operations::SiteReadings Context::site_readings(InstanceKey master) const {
+  auto options = policy.operations;
+  options.resolve = std::bind_front(&Discovery::resolved, &discovery);
+  return {std::move(master), discovery.topology(), std::move(options)};
+}
+
 }  // namespace topology::supervisor

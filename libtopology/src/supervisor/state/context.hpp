@@ -2,6 +2,7 @@
 #pragma once
 
 #include "net/tasks.hpp"
+#include "operations/sites/site_readings.hpp"
 #include "policy/obstacles.hpp"
 #include "policy/readiness.hpp"
 #include "supervisor/state/activities.hpp"
@@ -43,7 +44,8 @@ struct Context : SupervisorPorts {
             activities.changes(),
             notes,
             are_recoveries_disabled,
-            logins};
+            logins,
+            sites};
   }
   // Whether the server's probe is late, but has not timed out yet. That includes the first probe after an election.
   [[nodiscard]] bool is_silent(const InstanceKey& server) const;
@@ -53,6 +55,7 @@ struct Context : SupervisorPorts {
   // write term. The detector's START would undo a STOP that is sent meanwhile, and on MariaDB could delete the relay
   // log.
   [[nodiscard]] boost::asio::awaitable<void> await_receiver_restarts(std::vector<InstanceKey> replicas) const;
+  [[nodiscard]] operations::SiteReadings site_readings(InstanceKey master) const;
   // Reads the global switch again. If it cannot be read, view() keeps its last value.
   [[nodiscard]] boost::asio::awaitable<GlobalRecoveries> read_global_switch();
 
@@ -71,6 +74,7 @@ struct Context : SupervisorPorts {
   std::shared_ptr<const ClusterRecords> records;                          // the keeper's
   std::shared_ptr<const MemberNotes> notes;                               // likewise
   std::shared_ptr<KnownLogins> logins = std::make_shared<KnownLogins>();  // see SettingsCache
+  std::shared_ptr<SiteAnswers> sites = std::make_shared<SiteAnswers>();
   bool are_recoveries_disabled = false;
   bool is_stopped = false;
 };

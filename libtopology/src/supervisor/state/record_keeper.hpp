@@ -51,6 +51,7 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::vector<InstanceKey> outside_sources_of(const InstanceKey& server) const;
   // What the cluster declares for its writes, even while it is a standby.
   std::function<Durability(const Cluster&)> declared_durability;
+  std::function<boost::asio::awaitable<Result<SiteState>>(ClusterId)> ask_site;  // for ask_other_site()
 
   [[nodiscard]] std::optional<recovery::WriteTerm> find(const InstanceKey& member) const override;
   [[nodiscard]] Done change(InstanceKey member, recovery::TermEvent event) override;
@@ -67,6 +68,8 @@ class RecordKeeper final : public WriteTerms, public std::enable_shared_from_thi
   [[nodiscard]] std::optional<recovery::DataMark> data_mark(const InstanceKey& server) const override;
   [[nodiscard]] std::shared_ptr<const Instance> last_probe(const InstanceKey& server) const override;
   [[nodiscard]] std::optional<OutsideSource> outside_source(const InstanceKey& member) const override;
+  [[nodiscard]] std::optional<SitePair> site_pair(const InstanceKey& member) const override;
+  [[nodiscard]] boost::asio::awaitable<Result<SiteState>> ask_other_site(InstanceKey member) override;
   [[nodiscard]] bool keeps_declarations() const override { return true; }
   [[nodiscard]] Done declare(InstanceKey master, std::optional<OutsideSource> source) override;
 
