@@ -85,12 +85,29 @@ void Deployment::reconnect(const Host& host) {
   connect();
 }
 
+void Deployment::join_sites_during(const std::function<void()>& copy) {
+  const auto join = [this](bool are_joined) {
+    are_sites_joined_ = are_joined;
+    connect();
+  };
+  join(true);
+  try {
+    copy();
+  } catch (...) {
+    join(false);
+    throw;
+  }
+  join(false);
+}
+
 // Each cable is set once, so that no packet passes a cut in between.
 void Deployment::connect() {
   const auto east = numbers_of({"db1", "db2", "orc1", "orc2", "orc3"});
   const auto west = numbers_of({"db3", "db4", "orc4", "orc5", "orc6"});
   const auto crosses = [&](std::size_t one, std::size_t other) {
-    return choices.has("two-sites") && std::ranges::contains(east, one) && std::ranges::contains(west, other);
+    return choices.has("two-sites") && !are_sites_joined_ && std::ranges::contains(east, one) &&
+           std::ranges::contains(west, other) &&
+           !(host_names.at(one).starts_with("orc") && host_names.at(other).starts_with("orc"));
   };
   const auto test = number_of("test");
   for (std::size_t from = 0; from < host_names.size(); ++from) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <vector>
@@ -23,8 +24,8 @@ struct Site {
   [[nodiscard]] std::string folder() const { return "/home/dba/" + alias; }
 };
 
-// The test itself and the host `desk` reach all hosts. Two sites reach only each other's proxy. One for each process;
-// only the main thread may change it.
+// The test itself and the host `desk` reach all hosts. Two sites reach only each other's proxy and nodes. One for each
+// process; only the main thread may change it.
 class Deployment {
  public:
   // Starts no host yet. The hosts keep their files and logs in `directory`.
@@ -50,6 +51,7 @@ class Deployment {
 
   void disconnect(const Host& host);
   void reconnect(const Host& host);
+  void join_sites_during(const std::function<void()>& copy);
 
   const Choices& choices;
 
@@ -63,6 +65,7 @@ class Deployment {
   std::map<std::string, Database> servers_;
   std::list<LoginCapture> captures_;
   std::set<std::size_t> disconnected_;
+  bool are_sites_joined_ = false;
 
  public:
   // These follow the hosts, because the clients must end first.

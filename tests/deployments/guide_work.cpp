@@ -143,23 +143,7 @@ void switch_site(Scene& scene) {
   const auto& from = scene.deployment.primary();
   const auto& to = scene.deployment.standby();
   const Names names{{"east", from.alias}, {"west", to.alias}};
-  if (from.console != to.console) {
-    demand(from, from_guide("sources.md", "orchestrator-client set-source east west-db:3306 --standby", names));
-    demand(to, from_guide("sources.md", "orchestrator-client promote west", names));
-  } else {
-    auto command =
-        from_guide("sources.md", "orchestrator-client switch-site east west --source west-db:3306 --to-api", names);
-    if (scene.deployment.choices.has("setup")) {
-      const auto token =
-          demand(to, std::format("orchestrator-client create-api-token --name sites{} --role admin", scene.random()));
-      from.console->write(from.folder() + "/token", token);
-      command += std::format(" https://{}:3000 --to-token-file token --to-ca-file {}/ca.pem", to.nodes.front()->name(),
-                             to.folder());
-    } else {
-      command += std::format(" http://{}:3000", to.nodes.front()->name());
-    }
-    demand(from, command);
-  }
+  demand(from, from_guide("sources.md", "orchestrator-client switch-site east west", names));
   await_writes(scene);
   take_backup(from);
   take_backup(to);
@@ -183,14 +167,8 @@ void lose_site(Scene& scene) {
     await_writes(scene);
   }
   scene.hold(20s);
-  const auto command = from_guide("sources.md", "orchestrator-client set-source east west-db:3306 --standby", names);
-  if (type(lost, command).errors.contains("--allow errant-transactions")) {
-    demand(lost, command + " --allow errant-transactions");
-    for (const auto* server : servers) {
-      demand(lost, from_guide("sources.md", "orchestrator-client rebuild db1:3306 --accept-data-loss",
-                              {{"db1", server->name()}}));
-    }
-  }
+  if (deployment.choices.runs_setup() && read_status(lost).text.contains("rebuild " + servers.front()->name()))
+    rebuild_site(deployment, lost, servers);
   take_backup(lost);
   take_backup(other);
 }
@@ -222,6 +200,14 @@ void replace_node_disk(Scene& scene) {
   start_nodes(scene.deployment.primary());
 }
 
+// A new group accepts none of the earlier tokens.
+void pair_again(Scene& scene) {
+  auto& deployment = scene.deployment;
+  if (!deployment.choices.has("two-sites")) return;
+  static_cast<void>(within(30s, [&] { return !read_status(deployment.primary()).states.empty(); }));
+  pair_sites(deployment.primary(), deployment.standby());
+}
+
 void refound_group(Scene& scene) {
   const auto& site = scene.deployment.primary();
   lose_state(*site.nodes.at(1));
@@ -229,6 +215,7 @@ void refound_group(Scene& scene) {
   demand(*site.nodes.front(), "systemctl stop orchestrator");
   demand(*site.nodes.front(), as_service_user(from_guide("maintain.md", "orchestrator refound")));
   start_nodes(site);
+  pair_again(scene);
 }
 
 // The backup may be older than a failover, and is older than the revocation of the token.
@@ -242,6 +229,7 @@ void restore_backup(Scene& scene) {
          from_guide("maintain.md", "install -m 0600 -o orchestrator orchestrator.backup /var/lib/orchestrator/"));
   demand(first, as_service_user(from_guide("maintain.md", "orchestrator restore orchestrator.backup")));
   start_nodes(site);
+  pair_again(scene);
   if (scene.token.empty() || !within(30s, [&] { return ask(site, "clusters").exit_status == 0; })) return;
   const auto ran =
       type(site, "env -u ORCHESTRATOR_AUTH_USER -u ORCHESTRATOR_AUTH_PASSWORD ORCHESTRATOR_TOKEN=" + scene.token +

@@ -73,7 +73,9 @@ class Installer {
     }
     site.proxy = &deployment_.host(alias + "-db");
     // The single node of `setup` listens only on its own host.
-    site.console = choices_.has("one-node") && choices_.has("setup") ? site.nodes.front() : &deployment_.host("desk");
+    site.console = choices_.has("one-node") && choices_.has("setup") && !choices_.has("two-sites")
+                       ? site.nodes.front()
+                       : &deployment_.host("desk");
     install_programs(*site.console);
     site.console->run("mkdir " + site.folder());
     start_haproxy(site);
@@ -139,6 +141,11 @@ class Installer {
     await_members(site);
     demand(site, from_guide("sources.md", "orchestrator-client set-source west east-db:3306 --standby"));
     if (choices_.has("go-then-setup")) set_up_later(site, source);
+    pair_sites(primary, site);
+    if (choices_.has("copied-standby")) return;
+    // The new servers need the copy script and the keys of the other site too.
+    for (const auto* each : {&primary, &site}) prepare_copies(copy_advice_, *each, deployment_.members());
+    rebuild_site(deployment_, site, site.servers);
   }
 
   // These accounts are older than the binary logs.
@@ -196,7 +203,7 @@ class Installer {
   void set_up(const Site& site, const std::string& more) {
     const std::map<std::string, std::string> names{
         {"db1", site.servers.front()->name()}, {"shop", site.alias}, {"orc1,orc2,orc3", node_names(site, "", "")}};
-    const bool is_group = site.nodes.size() > 1;
+    const bool is_group = site.nodes.size() > 1 || choices_.has("two-sites");
     const auto output = plan_and_apply(
         site, site,
         (is_group ? from_guide("group.md", "orchestrator setup db1:3306 --alias shop --nodes orc1,orc2,orc3", names)
@@ -207,7 +214,7 @@ class Installer {
       std::filesystem::copy(site.console->path(site.folder() + "/" + node->name()), node->path("/home/dba"));
       for (const auto& command : lines_after(output, "Copy each node's directory")) demand(*node, command);
     }
-    prepare_copies(output, site, site.servers);
+    prepare_copies(copy_advice_ = output, site, site.servers);
     route(site);
   }
 
@@ -257,7 +264,7 @@ class Installer {
       configure(site, json::parse(output.substr(start, output.find("\n}", start) + 2 - start)).as_object());
       demand(site, from_guide("route.md", "orchestrator-client reload"));
     }
-    prepare_copies(output, site, site.servers);
+    prepare_copies(copy_advice_ = output, site, site.servers);
   }
 
   void route(const Site& site) {
@@ -280,6 +287,7 @@ class Installer {
   Deployment& deployment_;
   const Choices& choices_;
   bool needs_restart_ = false;  // the master, once it is a replica
+  std::string copy_advice_;     // of the last setup
 };
 
 }  // namespace
@@ -326,6 +334,36 @@ void restart_drained(const Site& site, const Database& server) {
   demand(site, from_guide("routine.md", "orchestrator-client drain db3:3306", {{"db3", server.name()}}));
   server.systemctl("restart");
   demand(site, from_guide("routine.md", "orchestrator-client undrain db3:3306", {{"db3", server.name()}}));
+}
+
+void pair_sites(const Site& primary, const Site& standby) {
+  const std::map<std::string, std::string> names{
+      {"east", primary.alias}, {"west", standby.alias}, {"orc4", standby.nodes.front()->name()}};
+  auto command = from_guide("sources.md",
+                            "orchestrator-client pair-sites east west --source west-db:3306 --to-api https://orc4:3000 "
+                            "--to-token-file west.token --to-ca-file west/ca.pem",
+                            names);
+  if (configuration_of(*standby.nodes.front()).contains("UseSSL")) {
+    std::ignore = ask(standby, "revoke-api-token pairing");
+    demand(standby,
+           from_guide("sources.md",
+                      "orchestrator-client create-api-token --name pairing --role admin --duration 1h >west.token",
+                      names));
+    demand(primary,
+           std::format("mkdir -p {0} && cp {1}/ca.pem {0} && cp {1}/{0}.token .", standby.alias, standby.folder()));
+  } else {
+    command = command.substr(0, command.find("https")) + node_names(standby, "http://", ":3000");
+  }
+  demand(primary, command);
+}
+
+void rebuild_site(Deployment& deployment, const Site& site, const std::vector<const Database*>& servers) {
+  deployment.join_sites_during([&] {
+    for (const auto* server : servers) {
+      demand(site, from_guide("sources.md", "orchestrator-client rebuild db1:3306 --accept-data-loss",
+                              {{"db1", server->name()}}));
+    }
+  });
 }
 
 void take_backup(const Site& site) {

@@ -24,6 +24,9 @@ bool add_option_lines(const std::string& plan, const Database& server);
 void prepare_copies(const std::string& output, const Site& site, const std::vector<const Database*>& servers);
 // Drains a server, restarts it and returns it to service, as routine.md says.
 void restart_drained(const Site& site, const Database& server);
+// These two follow sources.md.
+void pair_sites(const Site& primary, const Site& standby);
+void rebuild_site(Deployment& deployment, const Site& site, const std::vector<const Database*>& servers);
 void take_backup(const Site& site);
 
 }  // namespace deployments

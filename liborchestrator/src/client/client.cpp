@@ -161,7 +161,8 @@ Control::Pending<client::HttpAnswer> Client::get(std::string_view route) {
   return get_answer(*this, {.path = percent_encode_target(route),
                             .changes = true,
                             .takes_long = true,
-                            .api = client::ControlRequest::Api::legacy});
+                            .api = client::ControlRequest::Api::legacy,
+                            .has_id = route.contains("report=true") && route.contains("&id=")});
 }
 
 void Client::send(std::shared_ptr<client::Exchange> exchange) {

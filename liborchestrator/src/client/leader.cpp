@@ -38,7 +38,8 @@ bool must_repeat(const HttpRequest& request, const HttpOutcome& outcome) {
   const auto& answer = std::get<HttpAnswer>(outcome);
   if (!request.has_id || answer.status < 400) return false;
   const auto problem = net::parse_json_or_null(answer.body);
-  return text_at(problem, "kind") == name_of(ControlErrc::outcome_unknown) && field(problem, "report").is_null();
+  return (text_at(problem, "kind") == name_of(ControlErrc::outcome_unknown) && field(problem, "report").is_null()) ||
+         text_at(field(problem, "Details"), "End") == "unfinished";
 }
 
 bool denies_access(const HttpOutcome& outcome) {

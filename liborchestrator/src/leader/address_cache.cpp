@@ -11,7 +11,7 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::chrono::seconds longest_wait{1};
+constexpr std::chrono::seconds longest_delay{1};
 
 bool is_loopback(std::string_view address) {
   return address.starts_with("127.") || address == "::1";
@@ -60,7 +60,7 @@ HostAddresses addresses_for_others(const std::string& hostname, const std::vecto
 }
 
 AddressCache::AddressCache(const asio::any_io_executor& executor, std::chrono::minutes lifetime)
-    : executor_(executor), book_(executor), terms_{.lifetime = lifetime, .patience = longest_wait} {}
+    : executor_(executor), book_(executor), terms_{.lifetime = lifetime, .patience = longest_delay} {}
 
 std::string AddressCache::local_address(const topology::Topology& topology, const topology::InstanceKey& server) {
   for (const auto* const neighbor : neighbors_of(topology, server)) {

@@ -101,14 +101,8 @@ Done check_coordinates(Server& replica, ReplicationChannel channel) {
   std::string option = !channel.do_domain_ids.empty()        ? "DO_DOMAIN_IDS"
                        : !channel.ignored_domain_ids.empty() ? "IGNORE_DOMAIN_IDS"
                                                              : "";
-  if (channel.auto_position) {
-    const std::string question = "SELECT * FROM performance_schema.replication_connection_configuration";
-    const auto rows = co_await replica.ask(&mysql::ServerControl::select, question, question);
-    for (std::size_t at = 0; rows && at < rows->size(); ++at) {
-      for (const auto* column : {"GTID_ONLY", "SOURCE_CONNECTION_AUTO_FAILOVER"}) {
-        option = rows->row(at).text("CHANNEL_NAME") == channel.name && rows->row(at).flag(column) ? column : option;
-      }
-    }
+  for (const auto* name : {"GTID_ONLY", "SOURCE_CONNECTION_AUTO_FAILOVER"}) {
+    option = option.empty() && co_await has_channel_option(replica, channel, name) ? name : option;
   }
   co_return option.empty() ? Result<void>()
                            : refusal(
@@ -362,6 +356,19 @@ Done guard(Operation& operation, Server& server, mysql::Change change) {
     done = co_await check_interruption(operation, server, interruption);
   }
   co_return done;
+}
+
+boost::asio::awaitable<bool> has_channel_option(Server& replica, ReplicationChannel channel, std::string name) {
+  if (!channel.auto_position) {
+    co_return false;
+  }
+  const std::string question = "SELECT * FROM performance_schema.replication_connection_configuration";
+  const auto rows = co_await replica.ask(&mysql::ServerControl::select, question, question);
+  bool is_set = false;
+  for (std::size_t at = 0; rows && at < rows->size(); ++at) {
+    is_set = is_set || (rows->row(at).text("CHANNEL_NAME") == channel.name && rows->row(at).flag(name));
+  }
+  co_return is_set;
 }
 
 }  // namespace topology::operations

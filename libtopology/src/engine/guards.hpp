@@ -13,6 +13,9 @@ using safety::SourceRole;
 
 // The channel on which the replica has this source; null when there is none.
 [[nodiscard]] const ReplicationChannel* channel_from(Operation& operation, const Server& replica, const Server& source);
+// A flag of MySQL's replication_connection_configuration; false if that cannot be read.
+[[nodiscard]] boost::asio::awaitable<bool> has_channel_option(Server& replica, ReplicationChannel channel,
+                                                              std::string name);
 [[nodiscard]] recovery::Contender described(const Operation& operation, const Server& server);
 // The sources of a server and theirs, nearest first: as they were read, else as the topology has them.
 [[nodiscard]] std::vector<Server*> servers_above(Operation& operation, const Server& server);

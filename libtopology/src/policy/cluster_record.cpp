@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(DestroyedGtids, (), (origin, gtids, was_seen))
 BOOST_DESCRIBE_STRUCT(OutsideSource, (),
                       (server, channel, tls, is_standby, former_master, is_closing, options, filters_process,
                        next_server, site, domains, was_standby, is_promoting, defect, stalled_since, is_replaced,
-                       is_drill, closed_at_promotion))
+                       is_drill, closed_at_promotion, own_writer, own_writes))
 BOOST_DESCRIBE_STRUCT(SitePair::Change, (), (id, requested_by, promotions))
 BOOST_DESCRIBE_STRUCT(SitePair, (),
                       (cluster, link, address, alias, master, members, promotions, is_drill, other_promotions, change))
@@ -302,6 +302,9 @@ Result<ClusterRecord> decode_cluster_record(std::string_view text, const std::st
   }
   // Any member may have replaced the recorded master since the backup.
   record->holders.is_restored = record->names_writer() && !record->is_standby();
+  if (record->pair) {
+    record->pair->change.reset();
+  }
   if (record->rules().manages_semi_sync) {
     // As after a restart, a setting that has fallen is no operator's choice: a leader may have lowered it.
     record->started = {};

@@ -7,6 +7,8 @@
 #include "operations/outside_channel.hpp"
 #include "policy/guests.hpp"
 #include "policy/site_pairs.hpp"
+#include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 #include "topology/remedy.hpp"
 
 namespace topology::supervisor {
@@ -258,6 +260,25 @@ bool has_left(const InstanceKey& standby, const ClusterRecord& record, const Fle
   });
 }
 
+TransactionSet written_on(const Instance& server) {
+  const auto state = recovery::observed_state(server);
+  return recovery::originating_on(state,
+                                  server.version.is_mariadb() ? TransactionSet(state.binlog_state) : state.executed);
+}
+
+// A change of site would send those transactions to the primary.
+std::optional<ReadinessPoint> standby_write_point(const OutsideSource& source, const Node& master,
+                                                  const Cluster& cluster) {
+  if (source.own_writer != master.key() || source.own_writes.contains(written_on(*master.instance()))) {
+    return std::nullopt;
+  }
+  return ReadinessPoint{
+      ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::data_in_doubt, master.key(),
+      format("it is the master of a standby, and has logged transactions of its own, which {} lacks", source.server),
+      format("rebuild it and then its replicas; if they are harmless, run {} {} --standby",
+             client_command("set-source", cluster.alias), source.server)};
+}
+
 void follow_declared_channel(ClusterRecord& record, const Node& master, const FleetView& view,
                              const SupervisorPolicy& policy) {
   auto& source = *record.source;
@@ -266,7 +287,12 @@ void follow_declared_channel(ClusterRecord& record, const Node& master, const Fl
   source.is_closing = source.is_closing && !seen.read_only;
   source.stalled_since = follow_stall(master, source.stalled_since, view.now);
   if (channel == nullptr) {
+    source.own_writer = {};
     return;
+  }
+  if (source.is_standby && seen.read_only && source.own_writer != master.key()) {
+    source.own_writer = master.key();
+    source.own_writes = written_on(seen);
   }
   source.is_promoting = source.is_promoting && !(is_started(channel->io_thread) && is_started(channel->sql_thread));
   if (!channel->filters.empty() || source.options.filters.empty() ||
@@ -327,7 +353,7 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
       source ? outside_channel(*master.instance(), source->server, policy.operations) : nullptr;
   const auto lag = source ? lag_behind_source(master, source->stalled_since, view.now) : std::nullopt;
   readiness.source = source ? std::optional(SourceStatus{source->server, source->is_standby, lag}) : std::nullopt;
-  readiness.guests = guests_of(record, view);
+  readiness.guests = guests_with_standby(cluster.id, view);
   add_other_site(readiness, cluster, master, view);
   if (record.is_standby()) {
     if (record.is_fed_by_own_standby && !record.pair) {
@@ -336,6 +362,9 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
           format("no site takes writes, because its source {} is a standby of this cluster", source->server));
       point.action = conditional({.operation = "promote", .cluster = cluster.alias});
       point.remedy = "at the site that is to take them, run: " + client_command(*point.action);
+    }
+    if (auto written = standby_write_point(*source, master, cluster)) {
+      points.push_back(std::move(*written));
     }
     points.push_back({Severity::note, Kind::standby, master.key(),
                       format("the cluster is a read-only standby of {}{}", source->server,

@@ -108,6 +108,15 @@ SiteState state_of_site(const Cluster& cluster, const FleetView& view) {
   return state;
 }
 
+std::vector<GuestStatus> guests_with_standby(const ClusterId& cluster, const FleetView& view) {
+  auto guests = guests_of(view.record_of(cluster), view);
+  if (const auto other = latest_answer(cluster, view); other && other->is_standby) {
+    std::erase_if(guests, [&](const GuestStatus& each) { return each.key == other->master; });
+    guests.push_back({other->master, other->source, true, other->is_replicating, other->lag});
+  }
+  return guests;
+}
+
 void add_other_site(ClusterReadiness& readiness, const Cluster& cluster, const Node& master, const FleetView& view) {
   const auto& record = view.record_of(cluster.id);
   if (has_unpaired_standby(record, view)) {
@@ -125,10 +134,6 @@ void add_other_site(ClusterReadiness& readiness, const Cluster& cluster, const N
                           .is_standby = other && other->is_standby,
                           .takes_writes = other && other->takes_writes,
                           .answers = other.has_value()};
-  if (other && other->is_standby) {
-    std::erase_if(readiness.guests, [&](const GuestStatus& each) { return each.key == other->master; });
-    readiness.guests.push_back({other->master, other->source, true, other->is_replicating, other->lag});
-  }
   if (auto point = judge_pair(cluster, master, other, view);
       point && !std::ranges::contains(readiness.points, point->kind, &SitePoint::kind)) {
     point->is_pending = !view.sites->contains(cluster.id);

@@ -170,7 +170,7 @@ TEST_CASE("A standby fails over at each step of its upgrade, and then takes over
   }
   REQUIRE(is_standby());
   REQUIRE(west_group.dba.gets(set_source, 0, "read-only standby"));
-  REQUIRE(east_group.dba.sees({"status", "east"}, 0, " standby "));
+  REQUIRE(east_group.dba.sees({"status", "east"}, 1, "its standby is not paired"));
 
   auto& successor = west[west_master().value()];
   REQUIRE(east_group.dba.gets(

@@ -67,6 +67,37 @@ TEST_CASE("A move whose leader is lost has taken effect if it is done, and other
   });
 }
 
+TEST_CASE("Any operation on a replica whose leader is lost has taken effect if it is done") {
+  using Facts = std::function<bool(const InstanceSummary&)>;
+  struct Case {
+    std::string name;
+    std::string inverse;
+    Facts has_effect;
+  };
+  const Facts is_stopped = [](const auto& replica) { return !replica.is_replicating; };
+  const auto each = GENERATE_COPY(values<Case>({
+      {"stop-replica", "start-replica", is_stopped},
+      {"detach-replica-master-host", "reattach-replica-master-host", is_stopped},
+      {"disable-semi-sync-replica", "enable-semi-sync-replica",
+       [](const auto& replica) { return !replica.is_semi_sync_replica; }},
+  }));
+  CAPTURE(each.name);
+  Cluster cluster(logged());
+  auto& control = cluster.control();
+  const auto replica = cluster.server(3);
+  const auto call = [&](const std::string& id) {
+    operations::Request request(each.name, replica);
+    request.id = id;
+    return control.run(request);
+  };
+  lose_leader_at_each_step(cluster, 2ms, call, [&](const auto& report) {
+    const auto servers = must(control.topology("shop"));
+    CHECK((!report || each.has_effect(*std::ranges::find(servers, replica, &InstanceSummary::key))));
+    must(control.run(operations::Request(each.inverse, replica)));
+    cluster.advance(10s);
+  });
+}
+
 TEST_CASE("A drain whose leader is lost is completed by its repetition") {
   Cluster cluster(logged());
   auto& control = cluster.control();

@@ -32,6 +32,13 @@ bool has_ended_with_errors(const HttpAnswer& answer) {
           raw_text_of(member_or_null(envelope, "Message")).find(", with errors: ") != std::string::npos);
 }
 
+// A group that is being upgraded may refuse the id. An operation that was attempted has a report.
+bool has_not_begun(const HttpAnswer& answer) {
+  const auto envelope = json_of(answer);
+  return answer.status == 500 && member_or_null(envelope, "Code") == "ERROR" &&
+         member_or_null(envelope, "Details").is_null();
+}
+
 // Prints the same as without --strict.
 Failure with_strict_status(const Result<std::string>& result) {
   auto failure = result ? Failure{"", *result, Speaker::server} : result.error();
@@ -108,7 +115,10 @@ Result<std::string> send(const Command& command, const Options& options, const s
       command.effect != Effect::reads) {
     progress.emplace(options, warn);
   }
-  const auto answer = api.get(progress ? path + "&tag=" + progress->tag() : path, command.effect);
+  const auto tagged = progress ? path + "&tag=" + progress->tag() : path;
+  const bool has_id = command.operation != nullptr && command.effect != Effect::reads && !options.dry_run;
+  auto answer = api.get(has_id ? tagged + "&id=" + new_request_id() : tagged, command.effect);
+  if (has_id && has_not_begun(answer)) answer = api.get(tagged, command.effect);
   progress.reset();
   auto result = render(command, options, answer);
   if (options.json && prints_whole_answer(command.output)) result = as_json(result, answer);

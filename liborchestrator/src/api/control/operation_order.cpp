@@ -70,7 +70,7 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   const auto& query = context.request.query;
   constexpr auto flags = std::to_array<std::string_view>({"dry-run", "force", "accept-data-loss", "report"});
   constexpr auto texts =
-      std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master", "allow"});
+      std::to_array<std::string_view>({"channel", "pattern", "tag", "value", "q", "expected-master", "allow", "id"});
   if (auto error = unknown_parameter(query, flags, texts); !error.empty()) {
     return bad_order(std::move(error));
   }

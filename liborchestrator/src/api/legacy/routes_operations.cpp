@@ -88,12 +88,18 @@ asio::awaitable<Response> operate(const ApiServices& services, RequestContext co
   if (context.request.method == http::Method::head) {  // some clients look first whether a path is there
     co_return json_response("");
   }
+  OperationRecord record(services, context);
+  if (auto earlier = co_await record.join()) {
+    // An error without details means that the request may be sent without an id.
+    const bool is_refusal = earlier->refusal == incomplete_upgrade;
+    earlier->details = !earlier->report.empty() ? earlier->report : is_refusal ? "null" : R"({"End":"partial"})";
+    co_return Call(services).envelope.answer(std::move(*earlier));
+  }
   const auto order = read_order(Call(services), row, context);
   const auto wants_report = is_set(context.request.query, "report");
   if (!order || !wants_report) {
     co_return Call(services).envelope.error(order ? wants_report.error().context : order.error().context);
   }
-  OperationRecord record(services, context);
   const auto answer = co_await perform(services, *order, record);
   const Call call(services);
   if (!answer) {

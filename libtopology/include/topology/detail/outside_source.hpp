@@ -8,6 +8,7 @@
 #include "topology/instance_key.hpp"
 #include "topology/mysql/change.hpp"
 #include "topology/replication_channel.hpp"
+#include "topology/transaction_set.hpp"
 
 namespace topology {
 
@@ -41,6 +42,9 @@ struct OutsideSource {
   // SitePair::other_promotions when this site stopped taking writes. While that lasts, the other site has none of its
   // own.
   std::optional<std::uint64_t> closed_at_promotion{};
+  // What the master of a standby had written itself when it began to replicate.
+  InstanceKey own_writer{};
+  TransactionSet own_writes{};
 
   friend bool operator==(const OutsideSource&, const OutsideSource&) = default;
 };

@@ -4,6 +4,7 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "engine/account_trial.hpp"
+#include "engine/guards.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
@@ -197,6 +198,12 @@ class Declaration {
       co_return Result<void>();
     }
     const auto channel = *present_channel();
+    if (co_await has_channel_option(master_, channel, "SOURCE_CONNECTION_AUTO_FAILOVER")) {
+      co_return refusal(
+          "channel '{}' of {} has SOURCE_CONNECTION_AUTO_FAILOVER, and its list of sources would be lost; "
+          "clear that option, and name an address that follows the source",
+          channel.name, master_.key());
+    }
     const auto done = co_await read_settings(operation_, master_, channel, wanted_);
     if (!before_ && !channel.tls.allowed && !is_started(channel.io_thread) &&
         channel.read_coordinates.file.empty()) {  // it has never connected

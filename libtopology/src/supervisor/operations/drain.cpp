@@ -8,6 +8,7 @@
 #include "policy/intent.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
+#include "policy/site_pairs.hpp"
 #include "policy/stream_replica.hpp"
 #include "supervisor/operations/drains.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -101,6 +102,9 @@ class ClusterDrain {
           format("the stream would move from {}, which ends the sessions of its readers; they need GTIDs to continue",
                  home->second.stream.replica));
     }
+    if (done) {
+      warn_of_guests();
+    }
     if (done && plan_.lower_wait_count) {
       run_.report.warnings.push_back(
           format("semi-sync is lowered until {}, so a failure of the master may lose commits",
@@ -115,6 +119,19 @@ class ClusterDrain {
     return report.end == operations::End::done
                ? Result<void>()
                : Error{.code = Errc::unsupported, .context = report.message, .refusal = report.error.refusal};
+  }
+
+  // A guest is never moved.
+  void warn_of_guests() {
+    const auto& context = run_.drains.context;
+    const auto* const home = context.keeper->record_of(*leaving_.begin());
+    for (const auto& guest :
+         home == nullptr ? std::vector<GuestStatus>() : guests_with_standby(home->first, run_.view)) {
+      if (leaving_.contains(context.discovery.resolved(guest.source))) {
+        run_.report.warnings.push_back(format("the {} {} replicates from {}, and falls behind while that is stopped",
+                                              guest.is_standby ? "standby" : "guest", guest.key, guest.source));
+      }
+    }
   }
 
   [[nodiscard]] bool retires() const { return run_.request.kind == DrainRequest::Kind::retire; }

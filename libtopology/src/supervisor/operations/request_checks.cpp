@@ -6,6 +6,7 @@
 #include "supervisor/fence/fence_list.hpp"
 #include "supervisor/fence/rejoin_options.hpp"
 #include "supervisor/operations/planned_operations.hpp"
+#include "supervisor/state/record_keeper.hpp"
 
 namespace topology::supervisor {
 
@@ -123,6 +124,20 @@ asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const Fleet
   co_return done;
 }
 
+// The source of a standby may be a proxy, through which no copy can be made.
+asio::awaitable<void> prefer_paired_master(const Context& context, operations::Request& request) {
+  const auto* const home = context.keeper->record_of(request.instance);
+  if (request.destination || home == nullptr || !home->second.pair || !home->second.is_standby() ||
+      home->second.last_writer() != request.instance) {
+    co_return;
+  }
+  const auto pair = *home->second.pair;
+  const auto site = context.site_readings(request.instance);
+  if (const auto is_reached = co_await site.leads_to(pair.master, pair.members); is_reached && *is_reached) {
+    request.destination = pair.master;
+  }
+}
+
 // MariaDB only. Empty for a reopening or a switchover.
 TransactionSet received_by_successor(std::span<const recovery::JournalEntry> journal, const InstanceKey& successor) {
   std::string received;
@@ -226,6 +241,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return refusal("{} is no longer a fenced old master", request.instance);
   }
   if (row->kind == operations::Kind::rebuild) {
+    co_await prefer_paired_master(context_, request);
     const auto* const deposed = found == masters.end() ? nullptr : &*found;
     const auto prepared = co_await prepare_rebuild(context_.store, view, deposed, request, options);
     co_return prepared;

@@ -1,5 +1,7 @@
 #include "supervisor/sites/site_changes.hpp"
 
+#include <ranges>
+
 #include "core/pause.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/holds.hpp"
@@ -260,14 +262,10 @@ void SiteChanges::resume_interrupted() {
   }
 }
 
-// A restored journal is of a change that has ended long ago.
 SiteChanges::Pending<void> SiteChanges::resume(std::shared_ptr<SiteChanges> self, ClusterId cluster) {
   const auto release = net::on_release([&] { self->running_.erase(cluster); });
-  const auto record = self->context_.view().record_of(cluster);
-  Change change{.cluster = cluster, .pair = *record.pair};
-  auto report = record.is_unconfirmed() ? Report{.end = End::partial, .message = "orchestrator's state was restored"}
-                                        : co_await self->open_one_site(change);
-  report = co_await self->end(change, std::move(report));
+  Change change{.cluster = cluster, .pair = *self->context_.view().record_of(cluster).pair};
+  const auto report = co_await self->end(change, co_await self->open_one_site(change));
   if (report.end != End::unfinished) {
     self->context_.log.warning({}, "resumed the change of site to {}: {}", change.pair.alias, report.message);
     self->context_.events.on_interruption_ended(self->running_[cluster].request, report);
