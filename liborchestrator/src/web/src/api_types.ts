@@ -21,6 +21,7 @@ export type MemberStatus = Schemas['MemberStatus'];
 export type DrainAnswer = components['responses']['Drained']['content']['application/json'];
 export type OperationAnswer = Schemas['OperationAnswer'];
 export type OperationStep = Schemas['OperationStep'];
+export type Problem = Schemas['Problem'];
 export type Readiness = Schemas['Readiness'];
 export type Recovery = Schemas['Recovery'];
 export type RunningOperation = Schemas['RunningOperation'];

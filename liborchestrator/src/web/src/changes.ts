@@ -25,7 +25,7 @@ export function reloadCaller(): void {
 export type Connection = { state: 'connecting' | 'live' } | { state: 'stale'; since: Date };
 export const connection = signal<Connection>({ state: 'connecting' });
 
-const silenceMilliseconds = 11_000; // two heartbeats and a little
+const silenceMilliseconds = 6_000; // a little more than the interval of heartbeats
 const pauseMilliseconds = 1_000;
 
 let source: EventSource | undefined;

@@ -12,8 +12,9 @@ export interface Resource<T> {
 // Changes may come many times a second, and large answers cost both sides time.
 const shortestPauseMilliseconds = 500;
 const pauseByDuration = 3;
-const longestPauseMilliseconds = 2_000;
 const pauseAfterErrorMilliseconds = 2_000;
+// After this wait for an answer, the one that is shown is marked as old.
+const lateMilliseconds = 3_000;
 
 // After which changes an answer may be another one.
 const topicsOf: Record<ReadPath, Topic[]> = {
@@ -29,6 +30,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
   '/clusters/{clusterHint}/readiness': ['topology', 'annotations', 'findings', 'recoveries', 'stores', 'state'],
   '/clusters/{clusterHint}/history': ['state'],
   '/clusters/{clusterHint}/instances': ['topology', 'annotations'],
+  '/clusters/{clusterHint}/site': [],
   '/detections': ['recoveries'],
   '/display': ['group'],
   '/event-log': [],
@@ -58,6 +60,7 @@ const topicsOf: Record<ReadPath, Topic[]> = {
 class Loader<T> {
   private isOver = false;
   private isLoading = false;
+  private hasAnswer = false;
   private wants = 0;
   private earliest = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -84,13 +87,17 @@ class Loader<T> {
     const answered = this.wants;
     this.isLoading = true;
     const begun = performance.now();
+    if (this.hasAnswer) this.timer = setTimeout(() => this.show({ error: 'The server is slow to answer, so this page is out of date' }), lateMilliseconds);
     const next = await this.fetch().then(
       (value): Resource<T> => ({ value, error: '' }),
       (error: unknown): Resource<T> => ({ error: messageOf(error) }),
     );
+    clearTimeout(this.timer);
     this.isLoading = false;
+    this.hasAnswer = true;
     const duration = performance.now() - begun;
-    const interval = Math.min(pauseByDuration * duration, duration + longestPauseMilliseconds);
+    // A late answer may be old when it arrives, so no pause follows it.
+    const interval = Math.min(pauseByDuration * duration, lateMilliseconds);
     this.earliest = begun + (next.error ? pauseAfterErrorMilliseconds : Math.max(shortestPauseMilliseconds, interval));
     if (!this.isOver) this.show(next);
     if (this.wants !== answered || next.error) this.want();

@@ -1,5 +1,5 @@
 // Asks the routes that openapi.json describes.
-import type { ActionPath, Answer, ReadPath, Values } from './api_types.ts';
+import type { ActionPath, Answer, Problem, ReadPath, Values } from './api_types.ts';
 import { reloadCaller } from './changes.ts';
 import { urlPrefix } from './navigation.ts';
 
@@ -12,13 +12,27 @@ export function urlOf(path: ReadPath | ActionPath, values: Values = {}): string 
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
+// No leader has answered the request, which may or may not have taken effect.
+export class NoAnswerError extends Error {}
+
+export class ProblemError extends Error {
+  constructor(
+    title: string,
+    readonly refusal: Problem['refusal'],
+  ) {
+    super(title);
+  }
+}
+
 async function exchange(url: string, request: RequestInit, withoutAnswer: string): Promise<unknown> {
-  const response = await fetch(url, request).catch(() => Promise.reject(new Error(withoutAnswer)));
+  const response = await fetch(url, request).catch(() => Promise.reject(new NoAnswerError(withoutAnswer)));
   const answer: unknown = await response.json().catch(() => null);
   if (response.ok && answer !== null) return answer;
+  if (response.ok) throw new NoAnswerError(withoutAnswer);
   if (request.method === 'POST' && [401, 403].includes(response.status)) reloadCaller();
-  const isProblem = answer !== null && typeof answer === 'object' && 'title' in answer;
-  throw new Error(isProblem ? String(answer.title) : `The server answered with status ${response.status}`);
+  const { title = `The server answered with status ${response.status}`, kind = '', refusal } = (answer ?? {}) as Partial<Problem>;
+  const lacksLeader = [502, 503, 504].includes(response.status) || ['unavailable', 'outcome-unknown'].includes(kind);
+  throw lacksLeader ? new NoAnswerError(title) : new ProblemError(title, refusal);
 }
 
 // Both throw errors that can be shown as they are.

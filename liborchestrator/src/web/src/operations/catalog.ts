@@ -29,6 +29,7 @@ const inspect = { group: 'Look without changing anything', effect: 'reads' } as 
 export const catalog = {
   relocate: { label: 'Move' },
   'graceful-master-takeover-auto': { label: 'Switch over' },
+  'switch-site': { label: 'Change the site' },
   drain: { label: 'Drain' },
   undrain: { label: 'Undrain' },
   rejoin: { label: 'Rejoin' },

@@ -10,7 +10,7 @@ import { Table } from '../parts/table.tsx';
 import { stepTitle } from '../steps.ts';
 import { count, nameOf, words } from '../text.ts';
 import { entryOf } from './catalog.ts';
-import { isSwitchover, useOperation, type OperationRequest, type Overrides, type Stage } from './use_operation.ts';
+import { isSwitchover, useOperation, withPresentMaster, type OperationRequest, type Overrides, type Stage } from './use_operation.ts';
 
 export function openOperation(request: OperationRequest): void {
   shownDialog.value = <OperationDialog request={request} />;
@@ -93,17 +93,17 @@ function Result({ request, answer }: { request: OperationRequest; answer: Operat
   );
 }
 
-// A refusal names the option that overrides it; only that one is offered.
-function OverrideChoices({ refusal, chosen, onChange }: { refusal: string; chosen: Overrides; onChange: (next: Overrides) => void }) {
+// A refusal names the option that overrides it; only that one is offered. A change of site never accepts data loss.
+function OverrideChoices({ request, refusal, chosen, onChange }: { request: OperationRequest; refusal: string; chosen: Overrides; onChange: (next: Overrides) => void }) {
   const allowed = chosen.allow?.match(/[^,]+/g)?.slice() ?? [];
-  const offered = new Set([...allowed, ...(refusal.match(/(?<=--allow )[a-z-]+/g) ?? [])]);
+  const offered = new Set([...allowed, ...(refusal.match(/(?<=--allow (?:[a-z-]+,)*)[a-z-]+/g) ?? [])]);
   const toggle = (name: string, isOn: boolean) => (isOn ? [...allowed, name] : allowed.filter((other) => other !== name)).join(',');
   return (
     <>
       {[...offered].map((name) => (
         <Checkbox key={name} label={`Override the check: ${words(name).toLowerCase()}`} isOn={allowed.includes(name)} onChange={(isOn) => onChange({ ...chosen, allow: toggle(name, isOn) })} />
       ))}
-      {('acceptDataLoss' in chosen || refusal.includes('--accept-data-loss')) && (
+      {request.operation !== 'switch-site' && ('acceptDataLoss' in chosen || refusal.includes('--accept-data-loss')) && (
         <Checkbox label="Accept data loss" isOn={chosen.acceptDataLoss ?? false} onChange={(acceptDataLoss) => onChange({ ...chosen, acceptDataLoss })} />
       )}
     </>
@@ -111,8 +111,9 @@ function OverrideChoices({ refusal, chosen, onChange }: { refusal: string; chose
 }
 
 function OperationDialog({ request: initial }: { request: OperationRequest }) {
-  const { chosen, field } = useSuccessor(initial.candidates ?? []);
-  const request = useMemo(() => (chosen ? { ...initial, destination: chosen } : initial), [initial, chosen]);
+  const [asked, setAsked] = useState(initial);
+  const { chosen, choose, field } = useSuccessor(asked.candidates ?? []);
+  const request = useMemo(() => (chosen ? { ...asked, destination: chosen } : asked), [asked, chosen]);
   const [overrides, setOverrides] = useState<Overrides>({});
   const [typed, setTyped] = useState('');
   const { stage, confirm } = useOperation(request, overrides);
@@ -121,6 +122,11 @@ function OperationDialog({ request: initial }: { request: OperationRequest }) {
   const needsName = effect === 'irreversible' || overrides.acceptDataLoss === true;
   const isRunning = stage.name === 'running';
   const isEditable = !isRunning && stage.name !== 'done';
+  const checkAgain = async () => {
+    const next = await withPresentMaster(asked).catch(() => ({ ...asked })); // the dry run then shows the error
+    if (nameOf(chosen ?? null) === nameOf(next.instance)) choose(undefined);
+    setAsked(next);
+  };
   return (
     <Dialog title={isSwitchover(request) ? switchoverTitle(request, stage) : titleOf(request)} stage={isEditable ? 'dry-run' : stage.name}>
       <section aria-live="polite">
@@ -128,6 +134,7 @@ function OperationDialog({ request: initial }: { request: OperationRequest }) {
         {(stage.name === 'refused' || stage.name === 'failed') && <Message level="critical">{stage.error}</Message>}
         {stage.name === 'planned' && <DryRun request={request} answer={stage.answer} />}
         {isRunning && <><p class="now">Running … It continues if you close this dialog, and can be aborted on the cluster's page.</p><Steps steps={stage.steps} isRunning /></>}
+        {isRunning && stage.interruption && <Message level="warning">Asking again for the outcome. Last attempt: {stage.interruption}</Message>}
         {stage.name === 'done' && <Result request={request} answer={stage.answer} />}
       </section>
       <form
@@ -137,8 +144,8 @@ function OperationDialog({ request: initial }: { request: OperationRequest }) {
           if (stage.name === 'planned') void confirm(stage.answer);
         }}
       >
-        {isEditable && initial.candidates && field}
-        {isEditable && <OverrideChoices refusal={'error' in stage ? stage.error : ''} chosen={overrides} onChange={setOverrides} />}
+        {isEditable && asked.candidates && field}
+        {isEditable && <OverrideChoices request={request} refusal={'error' in stage ? stage.error : ''} chosen={overrides} onChange={setOverrides} />}
         {stage.name === 'planned' && needsName && (
           <label>
             <span>This cannot be undone. Type <code>{name}</code> to confirm</span>
@@ -146,7 +153,7 @@ function OperationDialog({ request: initial }: { request: OperationRequest }) {
           </label>
         )}
         {stage.name === 'planned' && <button type="submit" class={needsName ? 'destructive' : ''} disabled={needsName && typed.trim() !== name}>{label}</button>}
-        {'error' in stage && <button type="button" onClick={() => setOverrides({ ...overrides })}>Check again</button>}
+        {'error' in stage && <button type="button" onClick={() => void checkAgain()}>Check again</button>}
         <button type="button" class="secondary" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>{stage.name === 'planned' ? 'Cancel' : 'Close'}</button>
       </form>
     </Dialog>

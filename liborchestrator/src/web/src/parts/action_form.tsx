@@ -49,10 +49,8 @@ export function fieldsOf(form: HTMLFormElement): Record<string, string> {
   return Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, typeof value === 'string' ? value.trim() : '']));
 }
 
-// One route, or a function that returns the message.
-type Target = { path: ActionPath } | { perform: (fields: Record<string, string>) => Promise<string> };
-
-type Props = Target & {
+interface Props {
+  path: ActionPath;
   values?: Values;
   label: string; // of the button
   success?: string; // in place of the server's message
@@ -61,9 +59,9 @@ type Props = Target & {
   bodyOf?: (fields: Record<string, string>) => object; // by default the fields themselves
   onDone?: (fields: Record<string, string>) => void;
   children?: ComponentChildren; // fields, whose names are the server's
-};
+}
 
-export function ActionForm({ values = {}, label, success, confirm, isDisabled = false, bodyOf, onDone, children, ...target }: Props) {
+export function ActionForm({ path, values = {}, label, success, confirm, isDisabled = false, bodyOf, onDone, children }: Props) {
   const [state, setState] = useState({ isBusy: false, error: '' });
   const [typed, setTyped] = useState('');
   const isConfirmed = !isDisabled && (confirm === undefined || typed.trim() === confirm);
@@ -72,7 +70,7 @@ export function ActionForm({ values = {}, label, success, confirm, isDisabled = 
     outcome.value = '';
     setState({ isBusy: true, error: '' });
     try {
-      const message = 'perform' in target ? await target.perform(fields) : ((await post(target.path, values, bodyOf?.(fields) ?? fields)) as { message: string }).message;
+      const { message } = (await post(path, values, bodyOf?.(fields) ?? fields)) as { message: string };
       setState({ isBusy: false, error: '' });
       setTyped('');
       form.reset();

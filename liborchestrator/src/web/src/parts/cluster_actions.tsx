@@ -4,11 +4,11 @@ import type { ClusterInfo, Instance, Key } from '../api_types.ts';
 import { shortName } from '../display.ts';
 import { isPaused, serversToRecover, type Health } from '../health.ts';
 import { go } from '../navigation.ts';
-import { OperationButton } from '../operations/operation_dialog.tsx';
-import { SwitchSite } from '../operations/switch_site.tsx';
+import { openOperation, OperationButton } from '../operations/operation_dialog.tsx';
+import { masterAndReplicas } from '../operations/use_operation.ts';
 import { useResource } from '../resource.ts';
 import { clusterAddress, clusterTitle, nameOf } from '../text.ts';
-import { ActionForm, Field, FoldedAction, Select, useMayChange } from './action_form.tsx';
+import { ActionForm, Field, fieldsOf, FoldedAction, Select, useMayChange } from './action_form.tsx';
 import { Dialog, DialogButton } from './dialog.tsx';
 import { HooksPreview } from './hooks_preview.tsx';
 import { Message } from './page_parts.tsx';
@@ -54,6 +54,26 @@ function PauseDialog({ cluster }: { cluster: ClusterInfo }) {
   );
 }
 
+function SwitchSite({ master, standby }: { master: Key; standby: string }) {
+  return (
+    <details>
+      <summary>Change the site to {standby}</summary>
+      <p class="quiet">This cluster becomes a read-only standby of {standby}, which takes the writes. No row is lost. Without an address, it replicates from the one that was used last, or else from the master of {standby}.</p>
+      <form
+        class="action"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const { value } = fieldsOf(event.currentTarget);
+          openOperation({ operation: 'switch-site', instance: master, ...(value && { options: { value } }) });
+        }}
+      >
+        <Field name="value" label="Address of the new primary (optional)" isOptional />
+        <button type="submit">Dry run</button>
+      </form>
+    </details>
+  );
+}
+
 function ForceFailover({ master, candidates }: { master: string; candidates: Key[] }) {
   const { flags, fields } = useOverrides();
   const { chosen, field } = useSuccessor(candidates);
@@ -95,10 +115,9 @@ export function UrgentActions({ health }: { health: Health }) {
 }
 
 export function ClusterActions({ cluster, health, instances }: { cluster: ClusterInfo; health: Health | undefined; instances: Instance[] }) {
-  const master = instances.find((each) => nameOf(each.Key) === cluster.ClusterName);
-  const candidates = instances.filter((each) => nameOf(each.MasterKey) === cluster.ClusterName).map((each) => each.Key);
+  const { master, replicas: candidates } = masterAndReplicas(cluster, instances);
   const verdict = health?.readiness?.Health;
-  const standbys = verdict?.Source?.IsStandby ? [] : (verdict?.Guests ?? []).filter((each) => each.IsStandby);
+  const standby = !verdict?.Source?.IsStandby && verdict?.OtherSite?.IsStandby ? verdict.OtherSite : undefined;
   if (!useMayChange()) return null;
   return (
     <div class="cluster-actions">
@@ -109,7 +128,7 @@ export function ClusterActions({ cluster, health, instances }: { cluster: Cluste
         <Dialog title={`Change ${clusterTitle(cluster)}`}>
           <section>
             <SetAlias cluster={cluster} />
-            {master && standbys.map(({ Key: standby }) => <SwitchSite key={nameOf(standby)} cluster={cluster} primary={master.Key} standby={standby} />)}
+            {master && standby && <SwitchSite master={master.Key} standby={standby.Alias} />}
             <ForceFailover master={cluster.ClusterName} candidates={candidates} />
           </section>
         </Dialog>

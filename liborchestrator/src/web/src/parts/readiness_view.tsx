@@ -6,7 +6,11 @@ import { Remedy } from './problem_list.tsx';
 
 export const failoverOf = ({ readiness }: Health): string => (readiness && readiness.Health?.CanFailOver !== 'unknown' ? (!readiness.IsReady ? 'not ready' : readiness.Health?.CanFailOver === 'no' ? 'not for a lost host' : 'ready') : 'unknown');
 export const durabilityOf = ({ durability }: Health): string => (durability === 'degraded' ? 'semi-sync, degraded' : durability);
-export const worstLagOf = ({ worstLagSeconds: lag }: Health): string => (lag === undefined ? 'unknown' : `${lag} s`);
+
+export function worstLagOf({ readiness }: Health): string {
+  const lag = readiness?.Health?.MaxLagSeconds;
+  return typeof lag === 'number' ? `${lag} s` : 'unknown';
+}
 
 export function Successor({ health: { readiness } }: { health: Health }) {
   return readiness?.SuccessorKey ? <Host of={readiness.SuccessorKey} /> : <>{readiness ? 'none' : 'unknown'}</>;
@@ -18,6 +22,12 @@ export function TakesWrites({ health }: { health: Health }) {
 }
 
 const behind = (seconds: number | null): string => (seconds === null ? '' : `, ${seconds} s behind`);
+
+function otherSiteOf({ readiness }: Health): string {
+  const site = readiness?.Health?.OtherSite;
+  if (!site) return '';
+  return `${site.Alias}, ${!site.Answers ? 'does not answer' : site.TakesWrites ? 'takes writes' : site.IsStandby ? 'standby' : 'takes no writes'}`;
+}
 
 // The source of the cluster, and the servers outside it that replicate from it.
 function boundaryOf({ readiness }: Health): [string, string][] {
@@ -46,6 +56,7 @@ export function ReadinessFacts({ health }: { health: Health }) {
           verdict ? ['Could lose', verdict.CouldLose] : ['Durability', durabilityOf(health)],
           ['Endpoints correct', endpoints === 'not-applicable' ? '' : endpoints],
           ['Worst lag', worstLagOf(health)],
+          ['Other site', otherSiteOf(health)],
           ...boundaryOf(health),
           ['Successor', <Successor health={health} />],
         ]}

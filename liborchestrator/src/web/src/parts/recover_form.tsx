@@ -22,18 +22,18 @@ export function useOverrides() {
 
 // The choice is kept as a key: it must not turn into another server when the list changes.
 export function useSuccessor(candidates: Key[]) {
-  const [chosen, setChosen] = useState<Key>();
+  const [chosen, choose] = useState<Key>();
   const offered = new Map([...candidates, ...(chosen ? [chosen] : [])].map((key) => [nameOf(key), key]));
   const field = (
     <label>
       Successor
-      <select value={nameOf(chosen ?? null)} onChange={(event) => setChosen(offered.get(event.currentTarget.value))}>
+      <select value={nameOf(chosen ?? null)} onChange={(event) => choose(offered.get(event.currentTarget.value))}>
         <option value="">The best replica</option>
         {[...offered.keys()].map((name) => <option key={name}>{name}</option>)}
       </select>
     </label>
   );
-  return { chosen, field };
+  return { chosen, choose, field };
 }
 
 export function RecoverForm({ failed, candidates }: { failed: Key; candidates: Key[] }) {

@@ -21,6 +21,8 @@ export async function unfold(page: Page, title: string): Promise<Locator> {
   return summary.locator('..');
 }
 
+export const fact = (page: Page, label: string): Locator => page.locator(`dt:text-is("${label}") + dd`);
+
 export async function carryOut(page: Page, title: string, fields: Record<string, string> = {}): Promise<void> {
   const form = await unfold(page, title);
   for (const [label, text] of Object.entries(fields)) await form.getByLabel(label).fill(text);

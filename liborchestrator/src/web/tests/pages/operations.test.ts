@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Instance } from '../../src/api_types.ts';
 import { catalog } from '../../src/operations/catalog.ts';
-import { expectAccessible, launch, unfold } from './browser.ts';
+import { expectAccessible, fact, launch, unfold } from './browser.ts';
 import { execute, holdLocks, Orchestrator, startSandbox, until, type Sandbox } from './processes.ts';
 
 type Server = Sandbox['servers'][number];
@@ -193,6 +193,61 @@ test('a switchover promotes the server that its dry run has named', async () => 
   await orchestrator.ask(`graceful-master-takeover-auto/shop/${second.host}/${second.port}`);
 }, 120_000);
 
+test('after a switchover elsewhere, the open dialog is refused, and then shows the present master', async () => {
+  await isHealthy();
+  await openCluster();
+  await card(first).and(page.locator('[aria-level="2"]')).waitFor();
+  await action('Switch over').click();
+  await dialog().getByLabel('Successor').selectOption(nameOf(first));
+  await dialog().getByRole('heading', { name: `${nameOf(first)} becomes the master` }).waitFor();
+  await orchestrator.ask(`graceful-master-takeover-auto/shop/${first.host}/${first.port}`);
+  await isHealthy();
+  await press('Switch over');
+  await press('Check again');
+  expect(await dialog().getByText('It replaces').locator('.host').innerText()).toBe(`127:${first.port}`);
+  expect(await dialog().getByRole('option').allTextContents()).toEqual(['The best replica', ...[second, third, fourth].map(nameOf).sort()]);
+  await dialog().getByLabel('Successor').selectOption(nameOf(second));
+  await dialog().getByRole('heading', { name: `${nameOf(second)} becomes the master` }).waitFor();
+  await finish('Switch over');
+  expect(sourcePortOf(first)).toBe(second.port);
+}, 120_000);
+
+test('the worst lag leaves out a delay and a drained replica, as in status, and an undrain outlasts a reload', async () => {
+  const lagsBySeconds = (server: Server) => card(server).locator('[data-label=Lag]').getByText(/^([3-9]|\d\d+) s/).waitFor();
+  const expectNoLag = async () => expect([await fact(page, 'Worst lag').innerText(), orchestrator.lagInStatus('shop')]).toEqual(['0 s', '0 s']);
+  await isHealthy();
+  await openCluster();
+  execute(sandbox, 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 600; START SLAVE', third);
+  execute(sandbox, 'INSERT INTO app.t VALUES (7)', second);
+  await lagsBySeconds(third);
+  await expectNoLag();
+  execute(sandbox, 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 0; START SLAVE', third);
+  await card(third).locator('[data-label=Lag][data-value="0 s"]').waitFor();
+
+  await card(third).click();
+  await page.getByRole('button', { name: 'Drain …', exact: true }).click();
+  await finish('Drain');
+  const unlock = await holdLocks(sandbox, 'LOCK TABLES app.t READ', third);
+  const latest = async () => (await orchestrator.ask<{ name: string; state: string }[]>('v3/operation-history'))[0];
+  try {
+    execute(sandbox, 'DELETE FROM app.t WHERE id = 7', second);
+    await lagsBySeconds(third);
+    await expectNoLag();
+    await page.getByRole('complementary').getByRole('button', { name: 'Undrain' }).click();
+    await press('Undrain');
+    await until('the undrain has begun', async () => (await latest())?.name === 'undrain');
+    await page.reload();
+    // Meanwhile the server would have noticed that the caller has gone.
+    const lag = parseInt(await card(third).locator('[data-label=Lag]').innerText());
+    await until('the lag grows', async () => parseInt(await card(third).locator('[data-label=Lag]').innerText()) >= lag + 3);
+  } finally {
+    unlock();
+  }
+  await until('the undrain has ended', async () => (await latest())?.state !== 'running');
+  expect(await latest()).toMatchObject({ name: 'undrain', state: 'done' });
+  await card(third).getByText('drained', { exact: true }).waitFor({ state: 'detached' });
+}, 120_000);
+
 test('a paused cluster says so, and resumes with its button', async () => {
   await openCluster();
   await action('Pause').click();
@@ -292,6 +347,12 @@ test('an old master with a transaction of its own is rebuilt only after that is 
   await dialog().getByText('would destroy transactions').filter({ hasText: own }).waitFor();
   await dialog().getByLabel('Accept data loss').check();
   await dialog().getByLabel('to confirm').fill(nameOf(first));
+  execute(sandbox, 'INSERT INTO app.t VALUES (4); INSERT INTO app.t VALUES (5)', first);
+  await press('Rebuild');
+  await dialog().getByText('The topology has changed since the dry run').waitFor();
+  expect(execute(sandbox, 'SELECT GROUP_CONCAT(id ORDER BY id) FROM app.t', first)).toBe('1,2,4,5');
+  await press('Check again');
+  await dialog().getByText(execute(sandbox, 'SELECT @@gtid_binlog_pos', first)).first().waitFor();
   await press('Rebuild');
   try {
     await dialog().getByText('copied 1 of 2 rows').waitFor();

@@ -1,5 +1,5 @@
 // Real MySQL servers in a sandbox, and real orchestrator servers that know them.
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -123,6 +123,19 @@ export class Orchestrator {
     if (server.kill(signal)) await once(server, 'exit');
     const ending = server.exitCode ?? server.signalCode;
     if (ending !== (signal === 'SIGKILL' ? signal : 0)) throw new Error(`the server on port ${this.port} has ended with ${ending}`);
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.server?.kill(signal);
+  }
+
+  // The column LAG in the cluster's row of `orchestrator-client status`.
+  lagInStatus(cluster: string): string {
+    const env = { ...process.env, ORCHESTRATOR_API: this.url('/api') };
+    const { stdout, stderr } = spawnSync(join(programs, 'orchestrator-client'), ['status', cluster], { env, encoding: 'utf8' });
+    const lag = /^CLUSTER .*\n(?:\S+ +){4}(\d+ s|-) /m.exec(stdout)?.[1];
+    if (!lag) throw new Error(`status has printed no lag: ${stdout}${stderr}`);
+    return lag;
   }
 
   accessToken(owner: string): string {
