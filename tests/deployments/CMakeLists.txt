@@ -23,7 +23,7 @@ orchestrator_set_test_targets(TESTS deployment_test TARGETS deployment)
 # The numbered steps of sources.md.
 foreach(servers IN ITEMS mariadb-10.11 mysql-8.4)
   orchestrator_add_long_test(long_two_sites_${servers} $<TARGET_FILE:deployment>
-    --with ${servers} two-sites setup copied-standby no-report-host --play switch-site switch-site lose-site)
+    --with ${servers} two-sites setup three-nodes copied-standby no-report-host --play switch-site switch-site lose-site)
 endforeach()
 orchestrator_add_long_test(long_deployments
   "${CMAKE_CURRENT_SOURCE_DIR}/cover_pairs.sh" $<TARGET_FILE:deployment> "${CMAKE_BINARY_DIR}/long/deployments")

@@ -57,6 +57,8 @@ Choices::Choices(Seed seed) {
   for (const auto& values : all_choices()) values_.push_back(values.at(below(random, values.size())));
   // sources.md requires GTIDs.
   if (has("two-sites") && !gets_gtids()) set("gtids");
+  // The single node of `setup` listens only on its own host, so it cannot be paired.
+  if (has("two-sites") && has("setup")) set("three-nodes");
   // Only `setup` prepares copies.
   if (has("two-sites") && !runs_setup()) set("copied-standby");
 }

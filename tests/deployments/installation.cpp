@@ -73,9 +73,7 @@ class Installer {
     }
     site.proxy = &deployment_.host(alias + "-db");
     // The single node of `setup` listens only on its own host.
-    site.console = choices_.has("one-node") && choices_.has("setup") && !choices_.has("two-sites")
-                       ? site.nodes.front()
-                       : &deployment_.host("desk");
+    site.console = choices_.has("one-node") && choices_.has("setup") ? site.nodes.front() : &deployment_.host("desk");
     install_programs(*site.console);
     site.console->run("mkdir " + site.folder());
     start_haproxy(site);
@@ -203,7 +201,7 @@ class Installer {
   void set_up(const Site& site, const std::string& more) {
     const std::map<std::string, std::string> names{
         {"db1", site.servers.front()->name()}, {"shop", site.alias}, {"orc1,orc2,orc3", node_names(site, "", "")}};
-    const bool is_group = site.nodes.size() > 1 || choices_.has("two-sites");
+    const bool is_group = site.nodes.size() > 1;
     const auto output = plan_and_apply(
         site, site,
         (is_group ? from_guide("group.md", "orchestrator setup db1:3306 --alias shop --nodes orc1,orc2,orc3", names)

@@ -73,7 +73,7 @@ Control::Pending<SwitchSiteReport> switch_site(Control& primary_group, std::stri
   SwitchSiteReport result{.master = report->successor.value_or(topology::InstanceKey()),
                           .warnings = std::move(report->warnings)};
   for (const auto& step : options.dry_run ? std::vector<topology::recovery::StepReport>() : report->steps) {
-    result.steps.push_back(step.message);
+    if (!step.failed) result.steps.push_back(step.message);
   }
   if (options.dry_run || !result.steps.empty()) result.steps.push_back(report->message);
   // SQL may have made the standby's master writable, and there is no proof then.

@@ -455,6 +455,8 @@ Done repair(Operation& operation, Server& server) {
     } else if (std::holds_alternative<mysql::ForgetSource>(changes[at])) {  // cannot be undone
       Changes one{changes[at]};
       done = co_await operation.commit(server, std::move(one));
+    } else if (std::holds_alternative<mysql::EndClientSessions>(changes[at])) {  // and keep them out
+      done = co_await operation.fence(server);
     } else if (is_provisioning(changes[at])) {
       done = co_await operation.attempt(server, changes[at]);
     } else if (events.empty() || !std::holds_alternative<mysql::SetEventScheduler>(changes[at])) {

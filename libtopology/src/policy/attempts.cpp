@@ -41,7 +41,7 @@ bool Attempts::must_queue(const Repair& repair, const ClusterId& cluster) const 
 }
 
 bool Attempts::is_due(const Repair& repair, const ClusterState& state) {
-  const bool is_for_fence_list = repair.activity == Activity::fence && repair.operation;
+  const bool is_for_fence_list = repair.activity == Activity::fence && repair.operation && !repair.changes;
   if (!repair.is_planned() || is_for_fence_list || hold_on(repair, state)) {
     return false;
   }

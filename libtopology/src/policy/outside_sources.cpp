@@ -141,9 +141,7 @@ class OutsideChannelRules {
                                         : "it has not been made read-only yet");
       repair.activity = seen.read_only ? Activity::completion : Activity::fence;
       make(repair, [closes = !seen.read_only](const ServerState& now) {
-        // read_only waits for the commits that wait for a replica.
-        return closes ? Changes{mysql::EndClientSessions(), mysql::SetWriteAccess{mysql::WriteAccess::super_read_only},
-                                mysql::EndClientSessions()}
+        return closes ? Changes{mysql::EndClientSessions()}
                       : Changes(now.read_only && now.semi_sync.master_enabled ? 1 : 0, mysql::SemiSyncSource());
       });
     }

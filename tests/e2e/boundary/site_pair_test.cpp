@@ -64,15 +64,14 @@ TEST_CASE("A change of site ends with one writing site if its caller or either l
       REQUIRE(support::wait_until(has_ended, patience));
       REQUIRE(from->is_closed() != to->is_closed());
       const auto history = from->node.answer({"operations"});
-      const auto latest = history.substr(history.find("switch-site"));
-      INFO(history << from->node.log() << to->node.log());
-      CHECK(e2e::contains(latest.substr(0, latest.find('\n')), " done ") == from->is_closed());
+      INFO(history);
+      CHECK(e2e::contains(history.substr(0, history.find('\n')), "\tdone\tswitch-site") == from->is_closed());
       CHECK((victim != "caller" || from->is_closed()));
       if (from->is_closed()) std::swap(from, to);
       REQUIRE(sites.client->makes_progress(5, patience));
       REQUIRE(follows(to->servers[0], from->servers[0]));
-      REQUIRE(from->dba.sees({"status"}, 0, " standby "));
-      REQUIRE(to->dba.sees({"status"}, 0, " primary "));
+      REQUIRE(from->dba.sees({"status", from->servers.alias()}, 0, " standby "));
+      REQUIRE(to->dba.sees({"status", to->servers.alias()}, 0, " primary "));
     }
   }
   sites.client->stop();
@@ -95,7 +94,7 @@ TEST_CASE("A change of site to a closed port is refused, and one to a proxy with
   PairedSites sites;
   const sandbox::PortLease nobody;
   CHECK(sites.east.dba.gets({"switch-site", "east", "west", "--source", std::format("127.0.0.1:{}", nobody.port())}, 1,
-                            "cannot be checked"));
+                            "nothing listens at"));
   CHECK_FALSE(sites.east.is_closed());
   const sandbox::PortLease port;
   const sandbox::Process idle_proxy(
@@ -141,6 +140,7 @@ TEST_CASE("A lost site stays read-only if its standby is behind a proxy, and is 
   TwoSites sites(sandbox::Flavour::mariadb, {}, {}, Link::proxies);
   auto& east = sites.east;
   REQUIRE(east.dba.sees({"status", "east"}, 1, "its standby is not paired with it"));
+  REQUIRE(east.dba.gets({"tag", east.servers[1].endpoint(), "stored"}, 0, ""));  // and so is every earlier change
   east.node.kill();
   for (const std::size_t number : {0U, 1U, 2U}) east.servers[number].kill();
   REQUIRE(sites.west.dba.gets(sites.command("When a site is lost", 0), 0, "takes writes"));

@@ -45,11 +45,10 @@ std::string own_urls(const Call& call, const RequestContext& context) {
   for (const auto& member : call.services.group().members) {
     urls += member.uri.empty() ? "" : member.uri + settings.url_prefix + " ";
   }
-  return !urls.empty() ? urls
-         : !settings.advertised.empty()
-             ? settings.advertised + settings.url_prefix
-             : std::format("{}://{}{}", settings.uses_tls ? "https" : "http",
-                           context.request.headers.find("Host").value_or(""), settings.url_prefix);
+  return !urls.empty()                  ? urls
+         : !settings.advertised.empty() ? settings.advertised + settings.url_prefix
+                                        : std::format("{}://{}{}", settings.uses_tls ? "https" : "http",
+                                                      context.request.host, settings.url_prefix);
 }
 
 // The file may also contain a private key.

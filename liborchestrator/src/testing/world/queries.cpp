@@ -296,6 +296,9 @@ Reply table_denied(const Call& /*call*/) {
 
 constexpr auto queries = std::to_array<Rule>({
     {"SELECT @@GLOBAL.rpl_semi_sync_", " AS PERSISTED", no_rows},
+    // Only the group of another site would read this lock.
+    {"SELECT GET_LOCK('orchestrator.standby'", "", [](const Call&) { return one_row({{"answer", "1"}}); }},
+    {"SELECT IS_USED_LOCK('orchestrator.standby')", "", [](const Call&) { return one_row({{"answer", "0"}}); }},
     {"SELECT @@GLOBAL.", "offline_mode", [](const Call&) { return one_value("0"); }},
     {"SELECT @@GLOBAL.", "", select_variables},
     {"SHOW GLOBAL STATUS WHERE Variable_name IN", "", show_variables<status_variable>},

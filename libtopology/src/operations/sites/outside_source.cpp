@@ -127,17 +127,15 @@ class Declaration {
     return operation_.refuse(Refusal::replication_account, "{}", reason);
   }
 
-  // The master of a standby is not published, so the address of its clients may lead nowhere until its promotion. A
-  // proxy accepts connections meanwhile.
+  // The master of a standby is not published, so the address of its clients may lead nowhere until its promotion.
   Done ask_paired_standby(Result<void> read) {
     const auto standby = co_await operation_.terms().ask_other_site(master_.key());
     if (!standby || !standby->is_standby) {
       co_return read;
     }
     wanted_.closed_at_promotion = standby->promotions;
-    const bool is_wrong = !read && (read.error().code == Errc::access_denied || read.error().is_port_closed);
     if (!standby->reading || (other_ && other_->reverse_channel) ||
-        (is_wrong && !operation_.request.allows(Refusal::replication_account))) {
+        (!read && read.error().code == Errc::access_denied)) {
       co_return read;
     }
     auto site = as_other_site(*standby);

@@ -28,9 +28,18 @@ Result<Report> as_result(Report report) {
                                 : Error{report.error.code, report.message, 0, report.error.refusal};
 }
 
+// The overrides of a promotion are not those of a change of site.
 Error explained_by(Error error, const std::string& subject) {
-  error.context = format("{}: {}", subject, error.context);
+  error.context = format("{}: {}", subject, error.context.substr(0, error.context.rfind("; --")));
   return error;
+}
+
+// A change of site takes only --allow.
+Report with_own_override(Report closing) {
+  if (const auto other = closing.message.rfind(" or --"); closing.end == End::refused && other != std::string::npos) {
+    closing.error.context = closing.message = closing.message.substr(0, other) + " overrides this";
+  }
+  return closing;
 }
 
 }  // namespace
@@ -84,6 +93,17 @@ SiteChanges::Pending<Result<SiteChanges::Change>> SiteChanges::plan(Request requ
   closing.value = !request.value.empty()           ? request.value
                   : change.pair.address.is_valid() ? change.pair.address.to_string()
                                                    : other->master.to_string();
+  // A proxy accepts connections even while it has no server.
+  if (const auto address = parse_instance_key(closing.value);
+      address && !request.allows(Refusal::replication_account)) {
+    const auto site = context_.site_readings(own->master);
+    if (const auto read = co_await site.leads_to(*address, other->members); !read && read.error().is_port_closed) {
+      auto error = refusal("nothing listens at {}, from which {} would replicate; --allow {} overrides this", *address,
+                           own->alias, info(Refusal::replication_account).name);
+      error.refusal = info(Refusal::replication_account).name;
+      co_return error;
+    }
+  }
   closing.allow = request.allow;
   closing.requested_by = request.requested_by;
   co_return change;
@@ -95,7 +115,8 @@ SiteChanges::Pending<OperationResult> SiteChanges::dry_run(Request request) {
   if (!change) {
     co_return OperationResult{operations::refused_report(change.error()), {}};
   }
-  auto report = change->closing ? (co_await operations_->dry_run(*change->closing)).report : Report{.end = End::done};
+  auto report = change->closing ? with_own_override((co_await operations_->dry_run(*change->closing)).report)
+                                : Report{.end = End::done};
   if (report.has_succeeded()) {
     report.message = format("{}{} {}", change->closing ? report.message + "; " : "", change->pair.alias,
                             change->is_complete ? "takes writes already" : "would take writes");
@@ -139,7 +160,7 @@ SiteChanges::Pending<OperationResult> SiteChanges::run(Request request) {
   if (const auto saved = co_await context_.keeper->save(change->cluster); !saved) {
     report = operations::refused_report(saved.error());
   } else if (change->closing) {
-    report = (co_await controller_->run(*change->closing)).report;
+    report = with_own_override((co_await controller_->run(*change->closing)).report);
     change->report.warnings = report.warnings;
     change->report.statements = report.statements;
     add_step(*change, report.message);

@@ -329,6 +329,7 @@ SiteWatch::Task SiteWatch::find_announcement(ClusterId cluster) {
   for (const auto& member : members_with_readers(*found, *view.topology)) {
     if (const auto is_announced = co_await site.has_announced_standby(member); is_announced && *is_announced) {
       context_.keeper->records()[cluster].unpaired_standby_seen = today;
+      std::ignore = co_await context_.keeper->save(cluster);
     }
   }
 }
