@@ -61,6 +61,9 @@ void RoleHandover::note(Step step, Clock::time_point begun, const Server& server
 
 RoleHandover::Task RoleHandover::publish() {
   auto begun = Clock::now();
+  if (operation_.ports.on_fenced && old_.is_read() && old_.state.read_only) {
+    operation_.ports.on_fenced(old_.key());
+  }
   if (operation_.ports.publish) {
     const auto published = co_await operation_.ports.publish(new_.key());
     note(Step::publish, begun, new_, published,

@@ -89,6 +89,30 @@ TEST_CASE("The old master stays read-only until a candidate that may be writable
   CHECK(cluster.writable() == std::vector{db(1)});
 }
 
+TEST_CASE("A resumed takeover reports its old master as fenced only if it has read that") {
+  const std::string old_master = GENERATE("read-only", "writable", "dead");
+  CAPTURE(old_master);
+  Modeled cluster({});
+  std::vector<InstanceKey> fenced;
+  cluster.ports.on_fenced = [&](const InstanceKey& server) { fenced.push_back(server); };
+  auto& candidate = cluster.model->servers.at(db(1));
+  cluster.model->before_change = [&](const InstanceKey& key, const mysql::Change& change) {
+    if (key == db(1) && opens(change)) {
+      cluster.model->apply(candidate, change);
+      candidate.is_dead = true;
+    }
+    return Fault::none;
+  };
+  REQUIRE(cluster.run(switchover).end == End::unfinished);
+  candidate.is_dead = false;
+  auto& master = cluster.model->servers.at(db(0));
+  master.is_dead = old_master == "dead";
+  master.state.read_only = master.state.super_read_only = old_master == "read-only";
+  cluster.resume();
+  REQUIRE(cluster.published == db(1));
+  CHECK(fenced == std::vector(old_master == "read-only" ? 1 : 0, db(0)));
+}
+
 TEST_CASE("The old master stays read-only while a replica of the lost candidate lives and cannot be read") {
   Modeled cluster({.semi_sync = true});
   cluster.ports.record = [](const Report&) { return answer(Result<void>()); };

@@ -116,6 +116,8 @@ struct Ports {
   // Returns when the progress is stored, and the server is marked as incomplete. When `record` announces a copy, the
   // stored stage must become `replaced`.
   std::function<boost::asio::awaitable<Result<void>>(RewindProgress)> record_rewind{};
+  // Called before `publish` if the takeover's last reading of its old master has shown read_only.
+  std::function<void(const InstanceKey& old_master)> on_fenced{};
 };
 
 // Each change is journaled with its inverse before it is made, sent only to the server that the topology knows at that

@@ -125,6 +125,10 @@ void TakeoverRecord::connect(operations::Ports& ports) {
   ports.run_hooks = [this](HookMoment moment, const operations::Report& report) { return run_hooks(moment, report); };
   ports.publish = [this](InstanceKey successor) { return publish(std::move(successor)); };
   ports.record = [this](const operations::Report& report) { return record(report); };
+  // The latest probe may be older than the fence, and would show two writers.
+  ports.on_fenced = [this](const InstanceKey& old_master) {
+    context_.discovery.amend(old_master, [](Instance& probed) { probed.read_only = true; });
+  };
 }
 
 asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const operations::Report& report) {
@@ -186,8 +190,6 @@ asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
 
 asio::awaitable<Result<void>> TakeoverRecord::publish(InstanceKey successor) {
   active_.record_takeover(finding_, successor);
-  // Its latest probe may be older than the fence, and would show two writers.
-  context_.discovery.amend(finding_.key, [](Instance& old_master) { old_master.read_only = true; });
   auto published = Result<void>();
   if (context_.publish && !context_.view().record_of(finding_.cluster.id).is_standby()) {
     published = co_await context_.publish(finding_.cluster.alias, successor);
