@@ -103,6 +103,10 @@ bool ErrantEvents::has_seen_all() const {
   return has_each(with_each(known_, seen_), errant_);
 }
 
+bool ErrantEvents::only_empty_memory_tables() const {
+  return has_seen_all() && !has_changed_data() && emptied_tables_ == transactions_;
+}
+
 void ErrantEvents::examine(const LogEvent& event) {
   constexpr std::size_t most_statements = 3;
   constexpr std::size_t most_tables = 6;
@@ -114,6 +118,7 @@ void ErrantEvents::examine(const LogEvent& event) {
     table = event.info.substr(name, event.info.rfind(')') - name);
   } else if (event.type.starts_with("Query")) {
     table = table_of_statement(event.info);
+    emptied_tables_ += binlog::empties_memory_table(event.info) ? 1U : 0U;
   } else if (event.type.contains("_rows") || std::ranges::count(without_own_effect, event.type) > 0) {
     table.reset();
   }

@@ -34,6 +34,8 @@ class ErrantEvents {
   // A statement is cut before its first value.
   [[nodiscard]] std::string describe_changes() const;
   [[nodiscard]] bool has_seen_all() const;
+  // Whether all were found, and each is the statement with which a restarted server empties a MEMORY table.
+  [[nodiscard]] bool only_empty_memory_tables() const;
   // Of the last GTID event, from which a later examination can continue.
   [[nodiscard]] std::uint64_t position() const noexcept { return position_; }
 
@@ -51,6 +53,7 @@ class ErrantEvents {
   std::vector<std::string> statements_;  // the first that have changed data
   std::string annotation_;               // the statement of the following row events
   std::uint64_t transactions_ = 0;
+  std::uint64_t emptied_tables_ = 0;
   std::size_t events_since_change_ = 0;
   std::uint64_t position_ = 0;
 };

@@ -111,12 +111,25 @@ recovery::ExtraTransactions extra_of(Operation& operation, const Server& old_mas
   return extra;
 }
 
-// A restarted server logs that it has emptied a MEMORY table, so that is near the beginning of its last binary log.
-// Such a GTID does no harm on MySQL. On MariaDB, it would be taken for the position from which to replicate.
-boost::asio::awaitable<bool> has_only_harmless_extra(Server& server, const Server& master) {
+// An account statement that the server has logged as a master is lost like any other commit, so only two kinds of extra
+// transactions pass. Those from its time as a replica are on record as harmless. A restarted server also logs that it
+// has emptied a MEMORY table, near the beginning of its last binary log. On MariaDB, either would be taken for the
+// position from which to replicate.
+boost::asio::awaitable<bool> has_only_harmless_extra(const Operation& operation, Server& server, const Server& master) {
   constexpr std::size_t most_events = 1000;
   if (server.state.version.is_mariadb()) {
     co_return false;
+  }
+  recovery::Contender noted;
+  noted.instance = server.instance;
+  noted.state = server.state;
+  if (noted.instance != nullptr) {
+    operation.options.describe(noted);
+  }
+  recovery::ErrantEvents events(Flavour::mysql, server.state.executed.subtracted(master.state.executed), noted.harmless,
+                                {});
+  if (events.has_seen_all()) {
+    co_return true;
   }
   const auto files = co_await server.ask(&ServerControl::read_binary_logs);
   if (!files || files->empty()) {
@@ -124,10 +137,9 @@ boost::asio::awaitable<bool> has_only_harmless_extra(Server& server, const Serve
   }
   const auto logged =
       co_await server.ask(&ServerControl::read_log_events, mysql::LogRange{{files->back(), 4}, "", most_events});
-  recovery::ErrantEvents events(Flavour::mysql, server.state.executed.subtracted(master.state.executed), {}, {});
   for (std::size_t at = 0; logged && at < logged->size() && events.take((*logged)[at]); ++at) {
   }
-  co_return logged && logged->size() < most_events&& events.has_seen_all() && !events.has_changed_data();
+  co_return logged && (logged->size() < most_events) && events.only_empty_memory_tables();
 }
 
 bool has_running_channel(const ServerState& server, const std::string& name) {
@@ -220,7 +232,9 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
   }
   const auto* present = recovery::channel_from(old_master.state, new_master.state);
   auto extra = extra_of(operation, old_master, new_master);
-  if (!extra.empty() && co_await has_only_harmless_extra(old_master, new_master)) {
+  if (!extra.empty() && co_await has_only_harmless_extra(operation, old_master, new_master)) {
+    operation.report.warnings.push_back(format("{} keeps harmless transactions that {} lacks: {}", old_master.key(),
+                                               new_master.key(), join(extra.ranges, ", ")));
     extra = {};
   }
   operation.report.extra_transactions = extra.count;
