@@ -76,6 +76,8 @@ asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect
   std::unique_ptr<ControlSession> control(new ControlSession(std::move(session)));
   control->server.key = std::move(key);
   control->server.connection_id = control->session_->connection_id();
+  // The lock marks the session as ours for a later fence. It is sent as a question, because Galera may refuse it.
+  control->questions_.push_back({.text = "DO GET_LOCK(CONCAT('orchestrator-', CONNECTION_ID()), 0)"});
   for (const auto& query : queries) {
     control->questions_.push_back({.text = query});
   }

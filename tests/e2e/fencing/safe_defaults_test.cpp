@@ -113,6 +113,7 @@ TEST_CASE("The fence ends the sessions in which a promotion may still be pending
   shop.servers.start(0);
   master.execute(flavour == sandbox::Flavour::mysql ? "SET GLOBAL super_read_only = ON" : "SET GLOBAL read_only = ON");
   auto earlier = master.connect(sandbox::recovery_account());
+  earlier.execute("DO GET_LOCK(CONCAT('orchestrator-', CONNECTION_ID()), 0)");  // as every control session does
   auto other = master.connect(sandbox::root_account());
   const auto listing =
       "SELECT 1 FROM information_schema.processlist WHERE ID = " + earlier.query("SELECT CONNECTION_ID()").scalar();

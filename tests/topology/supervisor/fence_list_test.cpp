@@ -6,6 +6,7 @@
 #include "event_loop.hpp"
 #include "policy/deposed_master.hpp"
 #include "sandbox_server.hpp"
+#include "topology/mysql/server_control.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology::supervisor {
@@ -30,6 +31,19 @@ struct Supervised {
   void lead() {
     supervisor.emplace(loop.executor(), discovery, SupervisorPolicy(account()), ports).lead();
     REQUIRE(loop.wait_until([this] { return analyses > 0; }));
+  }
+
+  void force_failover(const InstanceKey& master, const InstanceKey& replica) {
+    discovery.add_seed(master);
+    discovery.add_seed(replica);
+    REQUIRE(loop.wait_until([&] {
+      const auto topology = discovery.topology();
+      return topology->nodes().size() == 2 && topology->clusters().size() == 1 &&
+             std::ranges::all_of(topology->nodes(), &Node::instance);
+    }));
+    lead();
+    const RecoveryOrder order{.command = "force-master-failover", .may_live = true};
+    REQUIRE(loop.run(supervisor->recover(master, order)).value().successor == replica);
   }
 
   // Returns when an analysis has run after the server was seen read-only.
@@ -89,20 +103,42 @@ TEST_CASE("While the recovery runs the old master is being replaced, whatever it
   const auto replica = test::key_of(servers[1]);
   Supervised fleet;
   fleet.ports.publish = [&](const std::string&, const InstanceKey&) { return fleet.await_read_only(master); };
-  fleet.discovery.add_seed(master);
-  fleet.discovery.add_seed(replica);
-  REQUIRE(fleet.loop.wait_until([&] {
-    const auto topology = fleet.discovery.topology();
-    return topology->nodes().size() == 2 && topology->clusters().size() == 1 &&
-           std::ranges::all_of(topology->nodes(), &Node::instance);
-  }));
-  fleet.lead();
-  const RecoveryOrder order{.command = "force-master-failover", .may_live = true};
-  REQUIRE(fleet.loop.run(fleet.supervisor->recover(master, order)).value().successor == replica);
+  fleet.force_failover(master, replica);
   CHECK(fleet.was_replaced);
 
   CHECK(fleet.loop.wait_until([&] { return !fleet.supervisor->is_replaced(master); }));
   CHECK(fleet.supervisor->successor_of(master) == replica);
+}
+
+TEST_CASE("A fence counts once our earlier sessions have ended, and spares other users of the account") {
+  sandbox::Topology servers(test::of_flavour(sandbox::star(2)));
+  const auto account = sandbox::recovery_account();
+  servers[0].execute("CREATE DATABASE app");
+  servers[0].execute("CREATE TABLE app.pending (id INT PRIMARY KEY) ENGINE = InnoDB");
+  servers[0].execute("GRANT ALL ON app.* TO " + account.name);
+  Supervised fleet;
+  auto other = servers[0].connect(account);
+  const auto deadline = std::chrono::steady_clock::now() + 60s;
+  const auto earlier =
+      fleet.loop
+          .run(mysql::ServerControl::connect(fleet.loop.executor(), test::options_for(servers[0], account), deadline))
+          .value();
+  // The rollback keeps the session listed after its KILL.
+  for (const auto* const statement : {"BEGIN", "INSERT INTO app.pending SELECT seq FROM app.seq_1_to_200000"}) {
+    REQUIRE(fleet.loop.run(earlier->select(statement, statement, deadline)));
+  }
+  const auto listing =
+      "SELECT 1 FROM information_schema.processlist WHERE ID = " + std::to_string(earlier->connection_id());
+  std::optional<bool> had_ended;
+  fleet.ports.events.on_log = [&](LogLevel, const LogFields&, const std::string& text) {
+    if (!had_ended && text.ends_with("answers and is read-only")) {
+      had_ended = servers[0].query(listing).empty();
+    }
+  };
+  fleet.force_failover(test::key_of(servers[0]), test::key_of(servers[1]));
+  REQUIRE(fleet.loop.wait_until([&] { return had_ended.has_value(); }));
+  CHECK(*had_ended);
+  CHECK(other.alive());
 }
 
 }  // namespace topology::supervisor

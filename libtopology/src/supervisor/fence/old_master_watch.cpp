@@ -193,6 +193,9 @@ asio::awaitable<bool> OldMasterWatch::fence(ServerControl& control) {
   auto state = co_await control.read_state(deadline);
   if (state && state->read_only && must_end_earlier_sessions()) {
     co_await end_earlier_sessions(control);
+    if (must_end_earlier_sessions()) {
+      co_return false;
+    }
     deadline = steady_clock::now() + reading_timeout;
     state = co_await control.read_state(deadline);
   }
@@ -261,19 +264,29 @@ bool OldMasterWatch::must_end_earlier_sessions() const {
 }
 
 // A server that was lost during its promotion may still execute the read_only = 0 that was sent to it, and monitor()
-// would take that for the decision of an operator. Every account may list and end its own sessions.
+// would take that for the decision of an operator. Each ServerControl holds a named lock, which tells its session from
+// those of other programs with the same account. A killed session may finish its statement while it is listed.
 asio::awaitable<void> OldMasterWatch::end_earlier_sessions(ServerControl& control) {
   const std::string question =
-      "SELECT ID FROM information_schema.processlist WHERE ID < CONNECTION_ID() AND COMMAND IN ('Sleep', 'Query') "
+      "SELECT ID FROM information_schema.processlist WHERE ID < CONNECTION_ID() "
+      "AND IS_USED_LOCK(CONCAT('orchestrator-', ID)) = ID "
       "AND USER = LEFT(USER(), CHAR_LENGTH(USER()) - LOCATE('@', REVERSE(USER())))";
-  const auto deadline = steady_clock::now() + reading_timeout;
-  const auto sessions = co_await control.select(question, question, deadline);
+  const auto sessions = co_await control.select(question, question, steady_clock::now() + reading_timeout);
   auto ended = sessions ? Result<void>() : sessions.error();
   for (std::size_t at = 0; ended && at < sessions->size() && must_end_earlier_sessions(); ++at) {
     const auto id = sessions->row(at).number<std::uint64_t>("ID").value_or(0);
-    ended = co_await control.end_session(id, steady_clock::now() + reading_timeout);
+    const auto deadline = steady_clock::now() + reading_timeout;
+    ended = co_await control.end_session(id, deadline);
+    while (ended) {
+      const auto is_listed = co_await control.has_session(id, deadline);
+      if (is_listed && !*is_listed) {
+        break;
+      }
+      ended = is_listed ? ended : is_listed.error();
+      co_await pause_for(milliseconds(2));
+    }
   }
-  has_ended_earlier_sessions_ = ended.has_value();
+  has_ended_earlier_sessions_ = ended && must_end_earlier_sessions();
   if (!ended) {
     report_error(ended.error().message());
   }
