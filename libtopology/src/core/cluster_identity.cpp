@@ -30,7 +30,7 @@ struct Claim {
   ClusterId id;
   ClusterIndex cluster = 0;
   bool has_master = false;  // the master goes on here, or a former member of the cluster has become the master
-  bool has_writer = false;  // the root is the recorded writer
+  bool has_writer = false;  // the root is the recorded writer, or has just replaced it
   std::size_t count = 0;    // members that had the id, or that of a branch
   bool had_master = false;  // the master was here, though it cannot be written to
   std::size_t reachable = 0;
@@ -106,10 +106,24 @@ class IdAssignment {
     return master != inputs_.masters.end() && master->second == nodes_[root].key() && known_id(root) == id;
   }
 
+  std::optional<NodeIndex> recorded_writer(const ClusterId& id) const {
+    const auto roles = inputs_.roles.find(id);
+    return roles == inputs_.roles.end() ? std::nullopt : find_node(by_key_, roles->second.writer);
+  }
+
+  // The writer replicates in a cluster that has just split off from it. An operator has promoted a replica with SQL,
+  // which may have been recorded as a cluster of its own before the old master was attached.
+  bool has_joined_branch(const ClusterId& id, ClusterIndex index) const {
+    const auto root = clusters_[index].root;
+    const auto& branch = known_id(root);
+    const auto writer = recorded_writer(id);
+    return writer && writer != root && nodes_[*writer].cluster == index && origin_of(branch) == id &&
+           inputs_.splits.contains(branch);
+  }
+
   // The tree of the recorded writer. An unfinished promotion leaves it below an old master.
   std::optional<ClusterIndex> writers_cluster(const ClusterId& id) const {
-    const auto roles = inputs_.roles.find(id);
-    const auto writer = roles == inputs_.roles.end() ? std::nullopt : find_node(by_key_, roles->second.writer);
+    const auto writer = recorded_writer(id);
     if (!writer) {
       return std::nullopt;
     }
@@ -177,7 +191,7 @@ class IdAssignment {
     // A master that speaks for its branch's id, even before it is checked, also speaks for the older one.
     const bool may_serve = standing_of(nodes_, cluster.root) == Standing::serving || keeps_master(of_root, index);
     claim.has_master = is_kept ? keeps_master(id, index) : is_of_cluster && may_serve && may_lead(id, cluster.root);
-    claim.has_writer = writers_cluster(id) == index && !is_deserted(id, index);
+    claim.has_writer = (writers_cluster(id) == index && !is_deserted(id, index)) || has_joined_branch(id, index);
     for (const auto member : cluster.members) {
       const auto& known = known_id(member);
       if (known == id || is_branch_of(known, id)) {
