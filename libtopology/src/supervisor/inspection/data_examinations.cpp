@@ -120,17 +120,25 @@ bool DataExaminations::follow_process(const Node& member, const Home& home, cons
     return true;
   }
   const auto unflushed = find_unflushed(member, note.deposed || home.second.last_writer() == server.key);
+  auto& progress = progress_[server.key];
+  const auto former =
+      std::exchange(progress.flushing_process, unflushed ? std::nullopt : std::optional(server.started));
+  // The former process may have got this setting too, after its last probe.
+  const bool may_have_crashed = unflushed && former && !is_same_start(*former, server.started);
   if (unflushed.has_value() != note.unflushed_process.has_value() ||
       (unflushed && (unflushed->risk != note.crash_risk || unflushed->setting != note.unflushed_setting ||
                      (note.unflushed_log.empty() && !server.self_coordinates.empty())))) {
     auto& own = find_or_file_note(notes, server.key, home.first);
-    own.unflushed_process = unflushed ? std::optional(server.started) : std::nullopt;
-    own.unflushed_log = unflushed ? server.self_coordinates.file : "";
+    own.unflushed_process = unflushed ? std::optional(may_have_crashed ? *former : server.started) : std::nullopt;
+    own.unflushed_log = unflushed ? (may_have_crashed ? progress.log_ends.back() : server.self_coordinates).file : "";
     own.unflushed_setting = unflushed.value_or(Unflushed()).setting;
     own.crash_risk = unflushed.value_or(Unflushed()).risk;
     if (unflushed) {
       context_.log.info({.instance = server.key.to_string()}, "a crash of {} could damage its {} (from {} on)",
                         server.key, unflushed->risk == CrashRisk::rows ? "data" : "binary log", own.unflushed_log);
+    }
+    if (may_have_crashed) {
+      return true;
     }
   }
   // The data of a backup is sound once the old binary logs are gone.
@@ -142,10 +150,8 @@ bool DataExaminations::follow_process(const Node& member, const Home& home, cons
   if (!note.data_mark) {
     return false;
   }
-  const auto progress = progress_.find(server.key);
-  const bool is_examined =
-      note.doubt || is_same_start(note.data_mark->process, server.started) ||
-      (progress != progress_.end() && is_same_start(progress->second.examined_process, server.started));
+  const bool is_examined = note.doubt || is_same_start(note.data_mark->process, server.started) ||
+                           is_same_start(progress.examined_process, server.started);
   const bool is_writer = home.second.last_writer() == server.key;  // its switchover may be undone
   if (is_examined && !is_writer && server.read_only && server.is_replica() &&
       server.primary_channel()->is_replicating()) {
@@ -260,6 +266,9 @@ void DataExaminations::consider(const Cluster& cluster, const FleetView& view) {
     const auto& member = topology.node(index);
     const auto& key = member.key();
     const auto* const home = context_.keeper->record_of(key);
+    if (view.note_on(key).copies > 0) {
+      progress_[key].flushing_process.reset();  // a rebuild restarts it with other data
+    }
     if (home == nullptr || (home->second.members.size() < 2 && !home->second.has_settings()) ||
         view.current_probe(key) == nullptr || member.observation->check.last_checked == SystemTime() ||
         view.note_on(key).copies > 0) {

@@ -21,7 +21,8 @@ class DataExaminations : public std::enable_shared_from_this<DataExaminations> {
   using Task = boost::asio::awaitable<void>;
 
   struct Progress {
-    operations::Clock::time_point not_before{};  // the maximum during an examination
+    operations::Clock::time_point not_before{};                  // the maximum during an examination
+    std::optional<std::chrono::sys_seconds> flushing_process{};  // if its last probe has shown one
     std::chrono::sys_seconds examined_process{};
     BinlogCoordinates next_event{};  // the errant transactions before it are harmless
     // The end of its binary log at its last two probes, the older first. A probe reads that and the GTIDs separately.
