@@ -11,6 +11,7 @@
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"
+#include "recovery/transactions.hpp"
 
 namespace topology::operations {
 namespace {
@@ -26,6 +27,22 @@ bool is_restarted_semi_sync_replica(const ServerState& replica, const CommitHold
 
 bool has_lost_role(const ServerState& master, const recovery::ReadOnlyMaster& known) {
   return known.semi_sync && is_in_effect(*known.semi_sync, master) != true;
+}
+
+// The master still has the rows of the transactions that a RESET MASTER has removed from its logs. The replicas that
+// have those GTIDs are in doubt, so none of them could replace it. They receive nothing until it has reached their
+// position again, and may have more than their mark shows.
+TransactionSet reset_gtids(const Operation& operation, const Server& master, const std::vector<Server*>& replicas) {
+  TransactionSet reset;
+  for (const auto* replica : replicas) {
+    const auto doubt = operation.terms().data_doubt(replica->key());
+    if (doubt && doubt->is_from_reset() &&
+        !recovery::has_each(recovery::logged_by(master.state), doubt->transactions)) {
+      reset = recovery::with_each(recovery::with_each(reset, doubt->transactions),
+                                  recovery::originating_on(master.state, replica->state.received));
+    }
+  }
+  return reset;
 }
 
 Done enable_replica_role(Operation& operation, Server& replica) {
@@ -85,6 +102,16 @@ boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& 
   for (const auto* replica : replicas) {
     (replica->is_read() ? readings.replicas : unread).push_back(replica->key());
   }
+  readings.of = [read = readings.of, key = master.key(),
+                 reset = reset_gtids(operation, master, replicas)](const InstanceKey& each) {
+    auto reading = read(each);
+    if (each == key && reading.state && !reset.empty()) {
+      auto& state = *reading.state;
+      state.binlog_state = recovery::mariadb_position(recovery::with_each(recovery::logged_by(state), reset));
+      state.executed = state.executed.united(reset);
+    }
+    return reading;
+  };
   cluster::OwnPast past{{known.last_seen, known.was_seen_writable}, "", known.holders, known.doubt};
   if (master.state.read_only) {
     past.restart = co_await describe_doubtful_restart(operation, master);
@@ -143,6 +170,7 @@ Done restore_roles(Operation& operation, Server& master, const std::vector<Serve
 Done store_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
                      const recovery::ReadOnlyMaster& known) {
   auto open = opening_of(master, replicas);
+  open.executed = open.executed.united(reset_gtids(operation, master, replicas));
   open.is_forced = operation.request.allows(Refusal::data_loss);
   if (const auto term = term_of(operation, master); term && operation.row != nullptr) {
     open.revoked = term->writer;  // by check_abandoned_commits()

@@ -55,6 +55,9 @@ class DataPoints {
   void add_lost_history() {
     std::vector<const ServerState*> states;
     for (const auto* replica : recovery::readable_among(replicas_)) {
+      if (const auto& doubt = note_on(notes_, replica->state.key).doubt; doubt && doubt->is_from_reset()) {
+        return;  // the master's logs were reset, and it has the rows; see assess_reopening()
+      }
       states.push_back(&replica->state);
     }
     if (const auto lost = recovery::describe_lost_history(observed_state(master_), states, {lost_.holders.baseline});

@@ -19,10 +19,13 @@ struct DataDoubt {
     not_applied,  // it has the GTID of a transaction that it has skipped, filtered, or taken for another one
   };
   Cause cause = Cause::crash;
-  std::string reason{};           // follows the server's name
-  TransactionSet transactions{};  // the errant ones if they are known, or its own in the old logs of a restore
+  std::string reason{};  // follows the server's name
+  // The errant ones if they are known, its own in the old logs of a restore, or those that the master has reset.
+  TransactionSet transactions{};
 
   [[nodiscard]] bool is_from_restart() const noexcept { return cause == Cause::crash || cause == Cause::restore; }
+  // The master has lost GTIDs of the member while it was running, and has kept their rows.
+  [[nodiscard]] bool is_from_reset() const { return cause == Cause::not_applied && !transactions.empty(); }
   friend bool operator==(const DataDoubt&, const DataDoubt&) = default;
 };
 

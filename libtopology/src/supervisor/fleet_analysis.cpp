@@ -23,7 +23,8 @@ void regard_successors_as_masters(std::vector<Finding>& findings, const Activiti
 }
 
 // The writer is made writable again although no replica applies: it is new, commits alone, or has a receiver.
-// If that cannot connect, a replica below it may, and is moved up once commits wait.
+// If that cannot connect, a replica below it may, and is moved up once commits wait. After a reset of the writer's
+// logs, its replicas can only be rebuilt, which needs a writable master.
 bool needs_no_applier(const ClusterRecord& record, const FleetView& view) {
   const auto* const writer = view.find(record.last_writer());
   const auto receives = [&](NodeIndex replica) {
@@ -32,10 +33,15 @@ bool needs_no_applier(const ClusterRecord& record, const FleetView& view) {
     return channel != nullptr && is_started(channel->io_thread) &&
            (!is_started(channel->sql_thread) || !node.replicas.empty());
   };
+  const auto needs_rebuild = [&](NodeIndex replica) {
+    const auto& doubt = view.note_on(view.topology->node(replica).key()).doubt;
+    return doubt && doubt->is_from_reset();
+  };
   return record.successor ||
          (record.rules().manages_semi_sync && record.holders.wait_count == 0 && record.wait_count.wanted > 0) ||
          record.start_of(record.last_writer()).is_guarded ||
-         (writer != nullptr && std::ranges::any_of(writer->replicas, receives));
+         (writer != nullptr &&
+          (std::ranges::any_of(writer->replicas, receives) || std::ranges::any_of(writer->replicas, needs_rebuild)));
 }
 
 }  // namespace

@@ -109,6 +109,15 @@ bool is_refused_by_source(const Node& replica) {
   return channel != nullptr && is_position_refusal(channel->last_io_errno);
 }
 
+// No power failure or restore fits between two pings that are so close, so the master still has the rows.
+bool has_reset_logs(std::span<const MasterLastSeen> pings, const TransactionSet& lost) {
+  const auto is_reset = [&](const MasterLastSeen& before, const MasterLastSeen& after) {
+    return after.at - before.at < 1s && recovery::pinged_set(before).contains(lost) &&
+           !recovery::pinged_set(after).contains(lost);
+  };
+  return std::ranges::adjacent_find(pings, is_reset) != pings.end();
+}
+
 }  // namespace
 
 // Returns whether the member has restarted since it was last examined.
@@ -215,6 +224,7 @@ void DataExaminations::follow_master(const Node& master, const Home& home, const
   const auto ping = detector.last_seen(master.key());
   const auto present = is_new && ping ? recovery::pinged_set(*ping) : recovery::logged_by(state).united(state.executed);
   const bool is_read_only = ping ? ping->read_only : state.read_only;
+  const bool was_reset = is_new && has_reset_logs(detector.pings(master.key()).answered, lost);
   bool is_compared = true;
   for (const auto& key : home.second.members) {
     const auto* const member = key == master.key() ? nullptr : view.find(key);
@@ -234,7 +244,8 @@ void DataExaminations::follow_master(const Node& master, const Home& home, const
            {DataDoubt::Cause::not_applied,
             format("has transactions that {} has lost, as after RESET MASTER, and would skip new ones with the same "
                    "GTIDs: {}",
-                   master.key(), recovery::brief(present.contains(own) ? own_lost : own.subtracted(present)))});
+                   master.key(), recovery::brief(present.contains(own) ? own_lost : own.subtracted(present))),
+            was_reset ? recovery::with_each(own, own_lost) : TransactionSet()});
     }
   }
   progress_[master.key()].lost_commits = is_compared ? lost : TransactionSet();
