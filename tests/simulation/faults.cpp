@@ -35,8 +35,35 @@ Faults::Hosts Faults::all_hosts() const {
 
 void Faults::set_state(Host host, HostState state) {
   starting_.erase(host);
+  const bool ends = state == HostState::down || state == HostState::without_power;
+  if (host < first_node && ends) return crash(host, state);
   world_.set_state(host, state);
   if (host >= first_node) group_.follow_state(host);
+  if (relaxed_at_start_.contains(host)) world_.servers[host].process->settings.flush_log_at_commit = 0;
+}
+
+void Faults::crash(Host server, HostState state) {
+  const auto& own = world_.servers[server];
+  const auto rows = own.rows;
+  const auto position = own.slave_position.sequence;
+  world_.set_state(server, state);
+  const bool fetches_again = world_.is_mariadb() && own.slave_position.sequence != position;
+  if (fetches_again || own.rows == rows || relaxed_at_start_.contains(server)) return;
+  if (judge_.is_crash_risk_stored(server)) {
+    unflushed_rows_[server] |= rows & ~own.rows;
+  } else if (!judge_.has_watched(server, relaxed_at_[server])) {
+    unflushed_rows_[server] |= rows & ~own.rows;
+    excuse_crash(server);
+  }
+}
+
+// After the restart, only the rows differ from those of a server that has flushed each commit (MySQL Bug #70659). The
+// run goes on as if it had.
+void Faults::excuse_crash(Host server) {
+  const auto lost = std::exchange(unflushed_rows_[server], {});
+  if (lost.none()) return;
+  judge_.note_unseen_crash_risk(server, lost.count());
+  world_.servers[server].rows |= lost;
 }
 
 void Faults::start(Host host) {
@@ -87,6 +114,9 @@ void Faults::restore() {
   change_hosts("kill", nodes);
   group_.restore();
   judge_.note_restore();
+  for (Host server = 0; server < world_.servers.size(); ++server) {
+    if (!judge_.is_crash_risk_stored(server)) excuse_crash(server);
+  }
   change_hosts("start", nodes);
 }
 
@@ -179,8 +209,10 @@ bool Faults::run_operators_sql(const std::string& verb, Host server) {
     if (!is_running || !own.channel || !own.channel->receiver) return true;
     judge_.note_relay_log_deletion();
     execute_on(server, "STOP REPLICA; RESET REPLICA; START REPLICA");
-  } else if (verb == "relax-flush") {
+  } else if (verb == "relax-flush" || verb == "persist-relaxed-flush") {
     if (!is_running) return true;
+    if (own.process->settings.flush_log_at_commit == 1) relaxed_at_[server] = world_.now;
+    if (verb != "relax-flush") relaxed_at_start_.insert(server);
     execute_on(server, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
   } else if (verb == "write-on-replica") {
     if (!is_running || !own.channel || server == judge_.writer() || judge_.is_changing()) return true;
@@ -298,7 +330,16 @@ void Faults::end_holds() {
   }
 }
 
+void Faults::start_failed_replicas() {
+  for (const auto host : stopped_replicas_) {
+    const auto& channel = world_.servers[host].channel;
+    if (shown_at_.contains(host) && channel && !channel->is_applying && host != judge_.writer())
+      run_command("start-replica", {host});
+  }
+}
+
 void Faults::heal() {
+  relaxed_at_start_.clear();
   cause({"heal"});
   cause({"start-all"});
   group_.store_delay = group_.publication_delay = 2ms;

@@ -15,6 +15,8 @@ class Faults {
   void cause(const Action& action);
   // Ends all faults, and undoes the operator's own statements.
   void heal();
+  // For the replicas whose applier has stopped with an error. The command is refused while a recovery is running.
+  void start_failed_replicas();
   // Resumes the cluster, and ends the downtimes, drains and a justified block if a node leads.
   void end_holds();
   // Closes the source first.
@@ -38,6 +40,8 @@ class Faults {
   void restore();
   void promote_by_sql(Host server);
   void set_state(Host host, HostState state);
+  void crash(Host server, HostState state);
+  void excuse_crash(Host server);
   void start(Host host);
   void execute_on(Host server, const std::string& statements);
 
@@ -48,6 +52,9 @@ class Faults {
   std::map<Host, Time> starting_;
   std::set<Host> stopped_replicas_;
   std::map<Host, Time> shown_at_;  // when a filter or an error of the applier began
+  std::map<Host, Time> relaxed_at_;
+  std::set<Host> relaxed_at_start_;
+  std::map<Host, Rows> unflushed_rows_;  // lost in a crash, while their GTIDs have survived
   Time caused_at_{};
   bool has_operator_acted_ = false;
 };

@@ -39,6 +39,8 @@ class Judge {
   void note_restore();
   // Call it when no node runs any more.
   void note_end_of_nodes();
+  // The server has lost rows in a crash, because of a setting that no leader can know of.
+  void note_unseen_crash_risk(Host server, std::size_t lost_rows);
 
   void check_certificates();
   // The name of the reason why the cluster may be without commits; "" if it may not.
@@ -73,6 +75,8 @@ class Judge {
   [[nodiscard]] bool is_changing() const;
   // No leader has recorded the writer since a restore, or a promotion by SQL.
   [[nodiscard]] bool is_record_outdated() const { return is_record_outdated_; }
+  // The stored note of the server says that a crash can damage its rows, or has done so.
+  [[nodiscard]] bool is_crash_risk_stored(Host server) const;
   [[nodiscard]] bool is_drained(Host server) const;
   // By a drain or an operator's downtime.
   [[nodiscard]] bool is_held(Host server) const;
@@ -117,7 +121,6 @@ class Judge {
   void check_rows(Host server);
   void give_up_unreachable_commits(Host successor);
   // Null unless a successor may lack the row.
-  // A server has lost rows in a crash, because of a setting that no leader had time to see.
   [[nodiscard]] const Exception* exception_for(std::size_t row) const;
   void note_recovery(const topology::supervisor::Command& command);
   void check_reason_for_failover();

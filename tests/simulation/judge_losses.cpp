@@ -62,6 +62,19 @@ void Judge::note_relay_log_deletion() {
   unprotected_at_ = committing_time_;
 }
 
+void Judge::note_unseen_crash_risk(Host server, std::size_t lost_rows) {
+  report_("exception:unseen-relaxed-flush",
+          fmt::format("{} has the GTIDs of {} lost rows", name_of(server), lost_rows));
+}
+
+bool Judge::is_crash_risk_stored(Host server) const {
+  const auto shows_risk = [server](const topology::supervisor::MemberNote& note) {
+    return note.key == key_of(server) &&
+           (note.doubt || (note.unflushed_process && note.crash_risk == topology::supervisor::CrashRisk::rows));
+  };
+  return std::ranges::any_of(notes_, [&](const auto& each) { return std::ranges::any_of(each.second, shows_risk); });
+}
+
 const Judge::Exception* Judge::exception_for(std::size_t row) const {
   const auto found = std::ranges::find_if(exceptions_, [row](const Exception& each) { return each.rows.test(row); });
   return found == exceptions_.end() ? nullptr : &*found;

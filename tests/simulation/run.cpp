@@ -291,6 +291,7 @@ class Run {
         return report(judge_.is_record_outdated() ? "exception:outdated-record" : "not-healed", judge_.defect());
       faults_.end_holds();
       if (judge_.is_record_outdated()) faults_.cause({"set-writeable", {"M"}});
+      faults_.start_failed_replicas();
       if (faults_.has_operator_acted()) faults_.cause({"remedies"});
     }
     if (judge_.has_lost_commits()) return;
