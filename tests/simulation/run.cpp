@@ -333,7 +333,7 @@ class Run {
       report("not-promoted", name_of(judge_.writer()) + " has not replaced the source");
   }
 
-  // After the healing, the operator repeats the change of site until one site takes writes.
+  // A change of site ends by itself. After its halves by hand, the operator runs it until one site takes writes.
   void check_sites() {
     advance_by(3s);
     faults_.cause({"set-standby-source", {std::to_string(world_.servers.size() - 1)}});
@@ -341,8 +341,13 @@ class Run {
     advance_by(15s);
     faults_.heal();
     const auto commits = [this] { return site_judge_.has_committed_since(world_.now - schedule_.pace - 100ms); };
+    const auto closes_by_hand = [](const Event& event) {
+      return std::ranges::any_of(
+          event.actions, [](const Action& each) { return each.verb == "close-site" || each.verb == "promote-both"; });
+    };
     for (int round = 1; !settles(commits, 4s, 15s); ++round) {
-      if (round == 4) return report("not-healed", "no site takes writes");
+      if (round == 4 || std::ranges::none_of(schedule_.events, closes_by_hand))
+        return report("not-healed", "no site takes writes");
       report("wait:both-sites-closed", "until the command is repeated");
       faults_.cause({"switch-site"});
     }

@@ -35,6 +35,7 @@ struct SiteState {
   std::vector<ServerIdentity> members{};
   bool is_available = false;  // its master answers, and no recovery is running
   bool takes_writes = false;
+  bool is_in_doubt = false;  // the data of its master
   bool is_standby = false;
   bool is_promoting = false;
   std::uint64_t promotions = 0;  // see SitePair

@@ -264,19 +264,6 @@ TransactionSet written_on(const Instance& server) {
                                   server.version.is_mariadb() ? TransactionSet(state.binlog_state) : state.executed);
 }
 
-// A change of site would send those transactions to the primary.
-std::optional<ReadinessPoint> standby_write_point(const OutsideSource& source, const Node& master,
-                                                  const Cluster& cluster) {
-  if (source.own_writer != master.key() || source.own_writes.contains(written_on(*master.instance()))) {
-    return std::nullopt;
-  }
-  return ReadinessPoint{
-      ReadinessPoint::Severity::weakens, ReadinessPoint::Kind::data_in_doubt, master.key(),
-      format("it is the master of a standby, and has logged transactions of its own, which {} lacks", source.server),
-      format("rebuild it and then its replicas; if they are harmless, run {} {} --standby",
-             client_command("set-source", cluster.alias), source.server)};
-}
-
 void follow_declared_channel(ClusterRecord& record, const Node& master, const FleetView& view,
                              const SupervisorPolicy& policy) {
   auto& source = *record.source;
@@ -336,6 +323,16 @@ std::string undeclared_sources_of(const Node& master, const ReplicationChannel* 
 
 }  // namespace
 
+TransactionSet new_writes_on_standby(const ClusterRecord& record, const Instance& master) {
+  if (!record.is_standby() || record.source->own_writer != master.key) {
+    return {};
+  }
+  const auto written = written_on(master);
+  return record.source->own_writes.contains(written) ? TransactionSet()
+         : master.version.is_mariadb()               ? written
+                                                     : written.subtracted(record.source->own_writes);
+}
+
 void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetView& view,
                   const SupervisorPolicy& policy) {
   using Kind = ReadinessPoint::Kind;
@@ -360,9 +357,6 @@ void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetVi
           format("no site takes writes, because its source {} is a standby of this cluster", source->server));
       point.action = conditional({.operation = "promote", .cluster = cluster.alias});
       point.remedy = "at the site that is to take them, run: " + client_command(*point.action);
-    }
-    if (auto written = standby_write_point(*source, master, cluster)) {
-      points.push_back(std::move(*written));
     }
     points.push_back({Severity::note, Kind::standby, master.key(),
                       format("the cluster is a read-only standby of {}{}", source->server,

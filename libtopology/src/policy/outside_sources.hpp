@@ -13,6 +13,9 @@ namespace topology::supervisor {
 void follow_outside_sources(ClusterRecord& record, const Node& master, const FleetView& view,
                             const SupervisorPolicy& policy);
 
+// What the master of a standby has written itself since it was last examined, in the form of errant transactions.
+[[nodiscard]] TransactionSet new_writes_on_standby(const ClusterRecord& record, const Instance& master);
+
 // Adds the cluster's source and guests, and the points about them.
 void add_boundary(ClusterReadiness& readiness, const Node& master, const FleetView& view,
                   const SupervisorPolicy& policy);

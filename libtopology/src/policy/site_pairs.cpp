@@ -100,6 +100,7 @@ SiteState state_of_site(const Cluster& cluster, const FleetView& view) {
   }
   const auto* const master = view.find(state.master);
   state.is_available = master != nullptr && master->observation->check.last_check_valid;
+  state.is_in_doubt = view.note_on(state.master).doubt.has_value();
   if (master != nullptr && record.source) {
     state.source = record.source->server;
     state.is_replicating = state.is_available && record.source->stalled_since == std::chrono::sys_seconds();

@@ -159,7 +159,9 @@ TEST_CASE("A change of site is refused if the standby has a transaction of its o
   REQUIRE(follows(sites.west.servers[0], sites.east.servers[0]));
   REQUIRE(sites.east.dba.sees({"status", "east"}, 1, "its standby is not paired"));
   sites.west.servers[0].execute("SET STATEMENT gtid_domain_id = 9 FOR CREATE DATABASE stray");
-  CHECK(sites.west.dba.sees({"status", "west"}, 1, "has logged transactions of its own"));
+  CHECK(sites.west.dba.sees({"status", "west"}, 1, "has errant transactions"));
+  CHECK(sites.east.dba.gets(sites.with_group_of_west("switch-site"), 1, "is in doubt"));
+  REQUIRE(sites.west.dba.gets({"accept-data", sites.west.servers[0].endpoint(), "-r", "compared"}, 0, ""));
   CHECK(sites.east.dba.gets(sites.with_group_of_west("switch-site"), 1, "--allow errant-transactions"));
   CHECK_FALSE(sites.east.is_closed());
 }

@@ -45,6 +45,7 @@ void for_each_type(Visit visit) {
   visit(topology::supervisor::DrainReport(), "DrainReport", 1);
   visit(topology::supervisor::MemberStatus(), "MemberStatus", 0);
   visit(topology::supervisor::SourceStatus(), "SourceStatus", 0);
+  visit(topology::supervisor::OtherSiteStatus(), "OtherSite", 0);
   visit(topology::supervisor::GuestStatus(), "GuestStatus", 0);
   visit(topology::supervisor::WhatIf(), "WhatIfOutcome", 0);
 }

@@ -61,7 +61,7 @@ std::string topology_version(const Call& call, const Servers& servers) {
       shape += "\n" + node.key().to_string() + (node.observation->check.last_check_valid ? " up " : " down ");
       if (const auto* const instance = node.instance()) {
         shape += instance->server_uuid + (instance->read_only ? " ro" : " rw");
-        const bool takes_writes = !instance->read_only && !node.replicas.empty();
+        const bool takes_writes = !instance->read_only && !(node.replicas.empty() && instance->dump_hosts.empty());
         shape += std::ranges::contains(servers, node.key()) && !takes_writes ? own_gtids(*instance) : "";
         for (const auto& channel : instance->channels) {
           shape += " " + channel.source.to_string() + (channel.is_replicating() ? "+" : "-");

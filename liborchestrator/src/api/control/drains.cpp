@@ -230,7 +230,7 @@ asio::awaitable<Reply> run_drain(const ApiServices& services, RequestContext con
       co_return *rejected;
     }
   }
-  const auto& expected = query_value(context, "expectedTopology");
+  const auto expected = record.continues() ? "" : query_value(context, "expectedTopology");
   if (request.options.dry_run || !expected.empty()) {
     co_await refresh_servers(services, request.servers);
   }

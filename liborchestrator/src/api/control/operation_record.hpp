@@ -32,6 +32,9 @@ class OperationRecord {
   // "" without a record.
   [[nodiscard]] std::string id() const { return has_begun_ ? id_ : ""; }
 
+  // The request repeats an interrupted drain, which may have changed the topology.
+  [[nodiscard]] bool continues() const { return continues_; }
+
   // For Request::is_wanted. A request with an id of its own does not end with its caller.
   [[nodiscard]] std::function<bool()> is_wanted() const {
     return is_chosen_ ? nullptr : context_.request.peer.is_there;
@@ -49,7 +52,7 @@ class OperationRecord {
   bool is_chosen_ = false;
   bool is_locked_ = false;
   bool has_begun_ = false;
-  bool continues_ = false;  // an interrupted drain
+  bool continues_ = false;
 };
 
 // Whether the caller's token covers the cluster. A limited token covers none that is no longer known.

@@ -100,8 +100,8 @@ boost::asio::awaitable<http::Response> run_operation(const api::ApiServices& ser
     co_return api::problem_of(422, api::Reply::rejected(order.error()));
   }
   const bool is_takeover = row->kind == topology::operations::Kind::takeover;
+  const auto servers = named_servers(order->request);  // as in the dry run, which may name no successor
   const auto shape = is_takeover ? take_confirmed_successor(expected, order->request) : expected;
-  const auto servers = named_servers(order->request);
   if (order->mode == api::RunMode::dry_run || !expected.empty()) {
     co_await api::refresh_servers(services, servers);
   }

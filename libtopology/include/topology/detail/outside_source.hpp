@@ -42,7 +42,7 @@ struct OutsideSource {
   // SitePair::other_promotions when this site stopped taking writes. While that lasts, the other site has none of its
   // own.
   std::optional<std::uint64_t> closed_at_promotion{};
-  // What the master of a standby had written itself when it began to replicate.
+  // What the master of a standby had written itself when it began to replicate, or was last examined.
   InstanceKey own_writer{};
   TransactionSet own_writes{};
 

@@ -132,7 +132,7 @@ class Rebuild {
     }
     const auto* const verb = is_dry_run() ? "would be rewound and replicate" : "was rewound and replicates";
     operation_.report.message =
-        format("{} {} from {}{}", server_.key(), verb, master_.key(), describe_losses(operation_.report));
+        format("{} {} from {}{}", server_.key(), verb, new_source(), describe_losses(operation_.report));
     co_return done;
   }
 
@@ -221,10 +221,10 @@ class Rebuild {
       report.message = format("RebuildProcesses would copy {} to {}{}", donor_.key(), server_.key(), losses);
     } else if (done) {
       done = co_await replace_data();
-      report.message = format(is_dry_run()          ? "{} would be rebuilt from {} and replicate from {}"
-                              : &donor_ == &master_ ? operation_.row->done
-                                                    : "{} was rebuilt from {} and replicates from {}",
-                              server_.key(), donor_.key(), master_.key()) +
+      report.message = format(is_dry_run()                   ? "{} would be rebuilt from {} and replicate from {}"
+                              : donor_.key() == new_source() ? operation_.row->done
+                                                             : "{} was rebuilt from {} and replicates from {}",
+                              server_.key(), donor_.key(), new_source()) +
                        losses;
     }
     co_return done;
@@ -285,6 +285,8 @@ class Rebuild {
     }
     co_return done;
   }
+
+  [[nodiscard]] const InstanceKey& new_source() const { return source_ ? source_->server : master_.key(); }
 
   // The replicas keep their data and GTIDs until they are rebuilt, and the record keeps the channel away meanwhile.
   Done isolate_standby() {

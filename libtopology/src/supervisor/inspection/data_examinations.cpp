@@ -9,6 +9,7 @@
 #include "policy/data_doubts.hpp"
 #include "policy/log_continuity.hpp"
 #include "policy/members.hpp"
+#include "policy/outside_sources.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/errant_events.hpp"
@@ -293,6 +294,8 @@ void DataExaminations::consider(const Cluster& cluster, const FleetView& view) {
     if (const auto found = errant.find(key);
         found != errant.end() && &member != &master && !recovery::has_each(note.harmless, found->second)) {
       subject.errant = std::move(found->second);
+    } else if (has_master && &member == &master) {
+      subject.errant = new_writes_on_standby(record, *subject.server);
     }
     follow_log(member, subject);
     if (has_master && &member == &master) {
@@ -435,7 +438,9 @@ DataExaminations::Done DataExaminations::examine_errant(mysql::ServerControl& co
   const auto& server = *subject.server;
   const auto harmless = note_on(*context_.notes, server.key).harmless;
   const auto master = context_.keeper->last_probe(subject.master);
-  const auto known = master && server.version.is_mariadb()
+  const bool heads_standby = subject.master == server.key;
+  const auto known = heads_standby ? context_.keeper->outside_source(server.key).value_or(OutsideSource()).own_writes
+                     : master && server.version.is_mariadb()
                          ? recovery::with_each(harmless, recovery::history_of(*master, server.server_id))
                          : harmless;
   ErrantEvents events(server.version.flavour, subject.errant, known,
@@ -453,7 +458,7 @@ DataExaminations::Done DataExaminations::examine_errant(mysql::ServerControl& co
   if (*is_complete && !events.has_changed_data()) {
     progress_[server.key].next_event = from;
   } else {
-    const bool is_confirmed = co_await is_lacked_by_master(subject);
+    const bool is_confirmed = heads_standby || co_await is_lacked_by_master(subject);
     if (!is_confirmed) {
       co_return Result<void>();
     }
@@ -470,6 +475,14 @@ DataExaminations::Done DataExaminations::examine_errant(mysql::ServerControl& co
   const auto seen = context_.keeper->last_probe(server.key);
   if (seen && recovery::has_each(recovery::logged_by(recovery::observed_state(*seen)), subject.errant) &&
       note_on(*context_.notes, server.key).harmless == harmless) {
+    if (heads_standby) {
+      const auto* const home = context_.keeper->record_of(server.key);
+      if (home == nullptr || new_writes_on_standby(home->second, server) != subject.errant) {
+        co_return Result<void>();
+      }
+      auto& examined = context_.keeper->records()[home->first].source->own_writes;
+      examined = recovery::with_each(examined, subject.errant);
+    }
     co_await store(server.key, std::move(doubt), accept);
   }
   co_return Result<void>();

@@ -80,6 +80,9 @@ SiteChanges::Pending<Result<SiteChanges::Change>> SiteChanges::plan(Request requ
   if (own->is_standby) {
     co_return change;
   }
+  if (other->is_in_doubt) {
+    co_return refusal("the data of {} is in doubt; see the status of {}", other->master, other->alias);
+  }
   // Only the writable primary may be in the way. Any other refusal would remain after the primary is closed.
   Request trial("promote", other->master);
   trial.accept_data_loss = true;

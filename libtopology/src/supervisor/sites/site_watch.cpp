@@ -13,7 +13,8 @@ BOOST_DESCRIBE_STRUCT(SiteState::Master, (),
                       (version, identity, executed, received, purged, has_gtids, offers_tls, channel_error))
 BOOST_DESCRIBE_STRUCT(SiteState, (),
                       (cluster, alias, partner, reaches_partner, master, members, is_available, takes_writes,
-                       is_standby, is_promoting, promotions, is_drill, source, is_replicating, lag, reading))
+                       is_in_doubt, is_standby, is_promoting, promotions, is_drill, source, is_replicating, lag,
+                       reading))
 }  // namespace topology
 
 namespace topology::supervisor {
