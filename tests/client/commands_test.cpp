@@ -159,10 +159,10 @@ TEST_CASE("each command requests its path", "[client]") {
     CAPTURE(name);
     CHECK(path_of(name, options) == path);
   }
-  // help and which-api request nothing, switch-site makes several requests, and the three commands
+  // help and which-api request nothing, and the three commands for sites and the three
   // for operations have no legacy route.
   const auto others = std::ranges::count_if(commands(), [](const Command& each) { return each.operation == nullptr; });
-  CHECK(static_cast<std::size_t>(others) == expected.size() + 6);
+  CHECK(static_cast<std::size_t>(others) == expected.size() + 8);
 }
 
 TEST_CASE("an operation's path follows from its row", "[client]") {

@@ -1,3 +1,4 @@
+// Sends the questions and promotions of a supervisor through a Client of the other group.
 #include "leader/other_groups.hpp"
 
 #include <boost/json/value_to.hpp>

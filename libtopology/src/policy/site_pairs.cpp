@@ -1,3 +1,4 @@
+// Judges a cluster by the latest answer of its paired site.
 #include "policy/site_pairs.hpp"
 
 #include "core/format.hpp"

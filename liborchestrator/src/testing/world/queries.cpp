@@ -358,6 +358,7 @@ constexpr auto queries = std::to_array<Rule>({
     {"SHOW CREATE USER", "", no_rows},
     {"SELECT IF(@@GLOBAL.require_secure_transport", "", no_rows},
     {"DO 0", "", no_rows},
+    {"DO GET_LOCK(", "", no_rows},
 });
 
 }  // namespace

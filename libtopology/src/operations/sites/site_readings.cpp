@@ -1,3 +1,4 @@
+// Reads the servers of two sites as a promotion does, and changes none.
 #include "operations/sites/site_readings.hpp"
 
 #include "operations/outside_channel.hpp"

@@ -1,3 +1,4 @@
+// Closes the primary, has its standby promoted, and opens the primary again if that fails.
 #include "supervisor/sites/site_changes.hpp"
 
 #include <ranges>
@@ -101,8 +102,9 @@ SiteChanges::Pending<Result<SiteChanges::Change>> SiteChanges::plan(Request requ
       address && !request.allows(Refusal::replication_account)) {
     const auto site = context_.site_readings(own->master);
     if (const auto read = co_await site.leads_to(*address, other->members); !read && read.error().is_port_closed) {
-      auto error = refusal("nothing listens at {}, from which {} would replicate; --allow {} overrides this", *address,
-                           own->alias, info(Refusal::replication_account).name);
+      auto error =
+          refusal("nothing listens at {}, from which {} would replicate; --allow replication-account overrides this",
+                  *address, own->alias);
       error.refusal = info(Refusal::replication_account).name;
       co_return error;
     }

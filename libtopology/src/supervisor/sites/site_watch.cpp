@@ -1,3 +1,4 @@
+// Asks the other site of each pair once a second, and answers its questions.
 #include "supervisor/sites/site_watch.hpp"
 
 #include "core/outside_channels.hpp"
