@@ -140,10 +140,11 @@ class Installer {
     demand(site, from_guide("sources.md", "orchestrator-client set-source west east-db:3306 --standby"));
     if (choices_.has("go-then-setup")) set_up_later(site, source);
     pair_sites(primary, site);
-    if (choices_.has("copied-standby")) return;
-    // The new servers need the copy script and the keys of the other site too.
-    for (const auto* each : {&primary, &site}) prepare_copies(copy_advice_, *each, deployment_.members());
-    rebuild_site(deployment_, site, site.servers);
+    const auto advice = std::regex_replace(copy_advice_, std::regex("-- db3 db4"), "-- db1 db2 db3 db4");
+    deployment_.join_sites_during([&] {
+      for (const auto* each : {&primary, &site}) prepare_copies(advice, *each, deployment_.members());
+    });
+    if (choices_.has("empty-standby")) rebuild_site(deployment_, site, site.servers);
   }
 
   // These accounts are older than the binary logs.
