@@ -38,7 +38,8 @@ std::vector<Step> steps_of(const Problem& problem, bool may_accept_loss) {
   static const std::regex printed("orchestrator-client [a-z][^;,]*");
   // These only show something, or give up a server or a guarantee.
   static const std::regex no_remedy(
-      "explain|status|readiness|topology|audit|forget|disable-semi-sync-master|ack-lost-protection|--force|--allow "
+      "explain|status|readiness|topology|audit|forget|disable-semi-sync-master|ack-lost-protection|unpair-sites|--"
+      "force|--allow "
       "second");
   static const std::regex mentioned("use (undrain|start-replica|set-read-only|accept-data|rejoin)(?! on one)");
   static const std::regex quoted_statements(R"re((?:on (db\d):3306)?; run "([^"]+)" there)re");

@@ -182,7 +182,7 @@ Result<void> check_trusted_master(const Operation& operation, const Server& mast
   // One that has stayed read-only after its crash needs a replica to take its place.
   const bool awaits_successor = doubt && master.state.read_only && doubt->is_from_restart();
   return doubt && !awaits_successor
-             ? operation.refuse(Refusal::data_loss, "the master {} {}; compare the data of both, and run {}",
+             ? operation.refuse(Refusal::data_loss, "the master {} {}; compare the data of both, and run {} -r TEXT",
                                 master.key(), doubt->reason, client_command("accept-data", master.key()))
              : Result<void>();
 }

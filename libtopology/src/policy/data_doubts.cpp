@@ -127,7 +127,9 @@ std::optional<ReadinessPoint> judge_master_data(const Node& master, const FleetV
   }
   point.kind = data_in_doubt;
   point.remedy = "compare its data with that of the other members; if it is right, run: ";
-  return with_action(std::move(point), {.operation = "accept-data", .instance = master.key(), .is_conditional = true});
+  point = with_action(std::move(point), {.operation = "accept-data", .instance = master.key(), .is_conditional = true});
+  point.remedy += " -r TEXT";
+  return point;
 }
 
 // A MariaDB replica with GTIDs continues from a table that is written with its rows, and without GTIDs from a file

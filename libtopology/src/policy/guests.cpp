@@ -33,8 +33,10 @@ Guest& entry_of(std::vector<Guest>& guests, const InstanceKey& server) {
 void add_direct_guests(std::vector<Guest>& guests, const Node& member, const FleetView& view) {
   for (const auto& key : member.instance()->replicas) {
     const auto* const node = view.find(key);
+    // A server may still be listed by a former source, and have a channel from elsewhere.
     if (answers(node) && node->cluster != member.cluster && !node->master &&
-        !node->instance()->outside_channels.empty()) {
+        std::ranges::contains(node->instance()->outside_channels, member.instance()->server_id,
+                              &ReplicationChannel::source_server_id)) {
       const auto& seen = *node->instance();
       const bool is_standby = seen.read_only && seen.outside_channels.front().name == outside_channel_name;
       auto& role = entry_of(guests, key).role;

@@ -408,7 +408,8 @@ PlannedOperations::Task PlannedOperations::refresh(const Job& job) {
     }
   }
   co_await recovery::run_all(std::move(probes));
-  if (!changed.empty() && job.request.destination) {
+  // The donor of a standby belongs to another site, and must not become a cluster of this group.
+  if (!changed.empty() && job.request.destination && context_.discovery.observation(*job.request.destination)) {
     context_.discovery.discover_later(*job.request.destination);
   }
 }
