@@ -167,7 +167,7 @@ void lose_site(Scene& scene) {
     await_writes(scene);
   }
   scene.hold(20s);
-  if (deployment.choices.runs_setup() && read_status(lost).text.contains("rebuild " + servers.front()->name()))
+  if (deployment.choices.runs_setup() && read_status(lost).text.contains("rebuild"))
     rebuild_site(deployment, lost, servers);
   take_backup(lost);
   take_backup(other);

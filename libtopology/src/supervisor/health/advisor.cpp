@@ -199,6 +199,11 @@ asio::awaitable<void> Advisor::work(std::shared_ptr<Advisor> self) {
         answers.members.emplace(member.key, std::move(advice));
       }
     }
+    if (const auto source = self->context_.keeper->outside_source(master); source && !source->defect.empty()) {
+      const MemberStatus copy{
+          .key = master, .role = MemberStatus::Role::replica, .state = MemberStatus::State::diverged};
+      answers.members.insert_or_assign(master, co_await self->advise(copy, master));
+    }
     entry->lifetime = answers == entry->answers ? std::min<Clock::duration>(2 * entry->lifetime, 10min) : 2s;
     entry->answers = std::move(answers);
     entry->since = Clock::now();
@@ -245,6 +250,14 @@ void Advisor::fill_in(ClusterReadiness& cluster, const Answers& answers) {
   for (auto& member : cluster.members) {
     const auto advice = answers.members.find(member.key);
     if (advice == answers.members.end()) {
+      continue;
+    }
+    // The master of a standby that needs a rebuild has no problem as a member.
+    const auto defect = std::ranges::find(cluster.points, ReadinessPoint::Kind::source_broken, &ReadinessPoint::kind);
+    if (member.problem.empty() && defect != cluster.points.end() && defect->instance == member.key) {
+      const auto& [text, actions] = advice->second.remedy;
+      defect->remedy = text + (actions.empty() ? "" : "; then rebuild each of its replicas");
+      defect->action = actions.empty() ? std::nullopt : std::optional(actions.front());
       continue;
     }
     member.set_remedy(advice->second.remedy);
@@ -314,7 +327,8 @@ asio::awaitable<void> Advisor::complete(std::vector<ClusterReadiness>& clusters,
     const auto& master = topology.node(*index);
     const auto& cluster = topology.cluster_of(master);
     each.members = assess(cluster, old_masters, view);
-    const auto* const writer = serving_master(topology, cluster);
+    const bool heads_standby = view.record_of(cluster.id).is_standby() && master.observation->check.last_check_valid;
+    const auto* const writer = heads_standby ? &master : serving_master(topology, cluster);
     const bool can_start_replica =
         master.observation->check.last_check_valid && std::ranges::any_of(each.members, is_stopped_replica);
     if (each.members.size() > 1 && (writer != nullptr || can_start_replica) &&
