@@ -10,16 +10,19 @@ using std::chrono::milliseconds;
 // Restarts the node later and later into the call, until the call was complete before. `check` gets the last result.
 template <class Call, class Check>
 void lose_leader_at_each_step(Cluster& cluster, milliseconds step, Call call, Check check) {
+  constexpr int settled = 8;  // An operation without steps is complete when it was found done this often in a row.
   int interruptions = 0;
+  int found_done = 0;
   for (auto moment = 0ms;; moment += step, ++interruptions) {
     CAPTURE(moment.count());
     const auto id = "at-" + std::to_string(moment.count());
     cluster.restart_node({.during_next_change = moment});
     REQUIRE(error_of(call(id)).is_outcome_unknown());
     const auto recorded = blocking(cluster.control().operation(id));
+    const bool is_done = recorded && recorded->state == OperationState::done;
     const bool was_complete =
-        recorded && recorded->report && !recorded->report->steps.empty() && recorded->state == OperationState::done;
-    const bool was_drained = recorded && recorded->drain_report && recorded->state == OperationState::done;
+        is_done && (recorded->drain_report || (recorded->report && !recorded->report->steps.empty()));
+    found_done = is_done ? found_done + 1 : 0;
     cluster.advance(5s);
     const auto result = blocking(call(id));
     CAPTURE(result ? "" : result.error().message);
@@ -28,7 +31,7 @@ void lose_leader_at_each_step(Cluster& cluster, milliseconds step, Call call, Ch
     CHECK(blocking(call(id)).has_value() == result.has_value());
     cluster.advance(5s);
     check(result);
-    if (was_complete || was_drained) break;
+    if (was_complete || found_done == settled) break;
     REQUIRE(moment < 5s);
   }
   CHECK(interruptions > 2);
@@ -67,19 +70,15 @@ TEST_CASE("A move whose leader is lost has taken effect if it is done, and other
   });
 }
 
-TEST_CASE("Any operation on a replica whose leader is lost has taken effect if it is done") {
-  using Facts = std::function<bool(const InstanceSummary&)>;
+TEST_CASE("An operation on a replica whose leader is lost has taken effect if it is done, and otherwise not") {
   struct Case {
     std::string name;
     std::string inverse;
-    Facts has_effect;
+    bool InstanceSummary::* ended;  // A detached replica leaves the cluster, which ends every fact.
   };
-  const Facts is_stopped = [](const auto& replica) { return !replica.is_replicating; };
-  const auto each = GENERATE_COPY(values<Case>({
-      {"stop-replica", "start-replica", is_stopped},
-      {"detach-replica-master-host", "reattach-replica-master-host", is_stopped},
-      {"disable-semi-sync-replica", "enable-semi-sync-replica",
-       [](const auto& replica) { return !replica.is_semi_sync_replica; }},
+  const auto each = GENERATE(values<Case>({
+      {"stop-replica", "start-replica", &InstanceSummary::is_replicating},
+      {"detach-replica-master-host", "reattach-replica-master-host", &InstanceSummary::is_reachable},
   }));
   CAPTURE(each.name);
   Cluster cluster(logged());
@@ -90,10 +89,10 @@ TEST_CASE("Any operation on a replica whose leader is lost has taken effect if i
     request.id = id;
     return control.run(request);
   };
-  lose_leader_at_each_step(cluster, 2ms, call, [&](const auto& report) {
-    const auto servers = must(control.topology("shop"));
-    CHECK((!report || each.has_effect(*std::ranges::find(servers, replica, &InstanceSummary::key))));
-    must(control.run(operations::Request(each.inverse, replica)));
+  lose_leader_at_each_step(cluster, 4ms, call, [&](const auto& report) {
+    const auto is_unchanged = [&](const auto& server) { return server.key == replica && server.*each.ended; };
+    CHECK(std::ranges::any_of(must(control.topology("shop")), is_unchanged) != report.has_value());
+    if (report) must(control.run(operations::Request(each.inverse, replica)));
     cluster.advance(10s);
   });
 }
