@@ -8,8 +8,9 @@
 namespace orchestrator::simulation {
 
 void SiteJudge::committed(Host server, const Transaction& transaction) {
-  // A replica had acknowledged it before its master was replaced.
-  if (server != last_committer_ && world_.servers[last_committer_].rows.test(transaction.row)) {
+  // A replica had acknowledged it before its master was replaced. Rows are numbered in the order of writing.
+  if (server != last_committer_ && transaction.row < last_row_ &&
+      world_.servers[last_committer_].rows.test(transaction.row)) {
     acknowledged_.set(transaction.row);
     return;
   }
@@ -22,6 +23,7 @@ void SiteJudge::committed(Host server, const Transaction& transaction) {
   }
   acknowledged_.set(transaction.row);
   last_committer_ = server;
+  last_row_ = transaction.row;
   committed_at_ = world_.now;
 }
 

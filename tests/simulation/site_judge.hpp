@@ -19,6 +19,7 @@ class SiteJudge {
   Report report_;
   Rows acknowledged_;
   Host last_committer_ = 0;
+  decltype(Transaction::row) last_row_ = 0;
   Time committed_at_{};
 };
 
