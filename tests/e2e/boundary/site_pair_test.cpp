@@ -1,4 +1,4 @@
-// Paired sites that see only each other's proxy: whoever is lost, one of them takes writes.
+// Paired sites that reach each other only through proxies. After any failure, one of them takes writes.
 #include <format>
 
 #include "boundary/two_sites.hpp"
@@ -92,8 +92,8 @@ TEST_CASE("A closed primary is opened again if its standby has lost its master")
 
 TEST_CASE("A change of site to a closed port is refused, and one to a proxy without a server is not") {
   PairedSites sites;
-  const sandbox::PortLease nobody;
-  CHECK(sites.east.dba.gets({"switch-site", "east", "west", "--source", std::format("127.0.0.1:{}", nobody.port())}, 1,
+  const sandbox::PortLease closed;
+  CHECK(sites.east.dba.gets({"switch-site", "east", "west", "--source", std::format("127.0.0.1:{}", closed.port())}, 1,
                             "nothing listens at"));
   CHECK_FALSE(sites.east.is_closed());
   const sandbox::PortLease port;

@@ -68,7 +68,6 @@ std::vector<InstanceKey> members_with_readers(const Cluster& cluster, const Topo
 }  // namespace
 
 // ---- Questions
-// -------------------------------------------------------------------------------------------------------
 
 Result<SiteState> SiteWatch::own_state(const ClusterId& cluster) const {
   const auto view = context_.view();
@@ -161,7 +160,6 @@ bool SiteWatch::has_recent_answer(const ClusterId& cluster) {
 }
 
 // ---- Pairing
-// ---------------------------------------------------------------------------------------------------------
 
 SiteWatch::Pending<void> SiteWatch::pair(ClusterId cluster, std::string link, std::optional<InstanceKey> address) {
   const net::Tasks::Guest guest(context_.tasks);
@@ -240,7 +238,6 @@ SiteWatch::Task SiteWatch::pair_locally(ClusterId standby) {
 }
 
 // ---- Routine work
-// ----------------------------------------------------------------------------------------------------
 
 void SiteWatch::tick(const FleetView& view) {
   if (context_.policy.observes_only) {
