@@ -132,9 +132,9 @@ asio::awaitable<Reply> unpair_site(const ApiServices& services, RequestContext c
     co_return Reply::failure(ControlErrc::refused,
                              std::format("Cannot unpair {}: {}", site->alias, done.error().context));
   }
-  const auto revoked =
-      co_await services.operators.apply({state::DeleteKeyValue{std::string(api_token_rows) + site_token_name(*site)},
-                                         audit_line(call, "unpair-site", site->master, "")});
+  std::vector<state::Command> commands{state::DeleteKeyValue{std::string(api_token_rows) + site_token_name(*site)},
+                                       audit_line(call, "unpair-site", site->master, "")};
+  const auto revoked = co_await services.operators.apply(std::move(commands));
   co_return revoked ? Reply::done(site->alias + " is no longer paired") : Reply::unconfirmed(revoked.error());
 }
 
