@@ -44,8 +44,11 @@ std::vector<Host> Judge::possible_replicas() const {
         logged[host] = std::min(logged[host], master.logged[host]);
     }
     const auto reached = std::max(server.slave_position.sequence, server.channel ? 0 : std::ranges::max(server.logged));
-    if (host != writer_ && !server.has_crashed_unflushed && !server.may_lack_rows && reached >= master.log_gap &&
-        (received_rows(server) & ~master.rows).none() && std::ranges::equal(logged, master.logged, std::less_equal())) {
+    // A server that has rows and no GTID needs a copy, which is not simulated.
+    const bool has_position = server.reset_entries == 0 || !server.log.empty();
+    if (host != writer_ && has_position && !server.has_crashed_unflushed && !server.may_lack_rows &&
+        reached >= master.log_gap && (received_rows(server) & ~master.rows).none() &&
+        std::ranges::equal(logged, master.logged, std::less_equal())) {
       found.push_back(host);
     }
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "recovery/transactions.hpp"
+#include "topology/refusal.hpp"
 
 namespace topology::recovery {
 namespace {
@@ -62,7 +63,10 @@ std::optional<Error> find_obstacle(const ServerState& old_master, const ServerSt
                          std::ranges::all_of(gtids_of(new_master.binlog_state), is_own);
   for (const auto* state : {&old_master, &new_master}) {
     if (!was_empty && (is_mariadb ? state->binlog_state.empty() : state->executed.empty())) {
-      return refused(state->key.to_string() + " has no GTIDs, so that its transactions cannot be compared");
+      auto error = refused(state->key.to_string() + " has no GTIDs, so its transactions cannot be compared");
+      // After RESET MASTER, nothing shows from where the old master would continue. Only a copy brings it back.
+      error.refusal = state == &old_master ? info(Refusal::purged_logs).name : "";
+      return error;
     }
   }
   return std::nullopt;
