@@ -16,6 +16,11 @@ std::string with_subject(const std::string& reason) {
                                                                                                 : reason;
 }
 
+std::string override_hint(Refusal refusal) {
+  const auto options = options_against(refusal);
+  return options.empty() ? "" : format("; {} overrides this", options);
+}
+
 }  // namespace
 
 std::string options_against(Refusal refusal) {
@@ -34,11 +39,13 @@ std::string options_against(Refusal refusal) {
 }
 
 Error refused(Refusal refusal, const std::string& reason) {
-  const auto options = options_against(refusal);
-  auto error =
-      make_error(Errc::unsupported, options.empty() ? reason : format("{}; {} overrides this", reason, options));
-  error.refusal = info(refusal).name;
-  return error;
+  return {Errc::unsupported, reason + override_hint(refusal), 0, info(refusal).name};
+}
+
+std::string reason_of(const Error& error) {
+  const auto* const row = std::ranges::find(refusals, error.refusal, &RefusalRow::name);
+  const auto hint = row == refusals.end() ? "" : override_hint(row->refusal);
+  return error.context.substr(0, error.context.size() - (error.context.ends_with(hint) ? hint.size() : 0));
 }
 
 Result<void> enforce(const Objections& objections, const Overrides& overrides) {

@@ -39,6 +39,8 @@ inline constexpr std::string_view read_only_transactions =
 [[nodiscard]] std::string options_against(Refusal refusal);
 // An error with the refusal's name, whose text ends with the options that override it.
 [[nodiscard]] Error refused(Refusal refusal, const std::string& reason);
+// The inverse of refused(): the text of the error without those options.
+[[nodiscard]] std::string reason_of(const Error& error);
 // For a planned operation: the first objection that is not overridden.
 [[nodiscard]] Result<void> enforce(const Objections& objections, const Overrides& overrides);
 // For a recovery: the reason of the first veto; "" without one.

@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/holds.hpp"
+#include "safety/rules.hpp"
 #include "supervisor/state/record_keeper.hpp"
 
 namespace topology::supervisor {
@@ -31,14 +32,24 @@ Result<Report> as_result(Report report) {
 
 // The overrides of a promotion are not those of a change of site.
 Error explained_by(Error error, const std::string& subject) {
-  error.context = format("{}: {}", subject, error.context.substr(0, error.context.rfind("; --")));
+  error.context = format("{}: {}", subject, safety::reason_of(error));
   return error;
 }
 
 // A change of site takes only --allow.
+Error with_own_override(Error error) {
+  const auto* const row = std::ranges::find(refusals, error.refusal, &RefusalRow::name);
+  if (row != refusals.end() && row->can_be_allowed()) {
+    error.context = format("{}; --allow {} overrides this", safety::reason_of(error), row->name);
+  }
+  return error;
+}
+
 Report with_own_override(Report closing) {
-  if (const auto other = closing.message.rfind(" or --"); closing.end == End::refused && other != std::string::npos) {
-    closing.error.context = closing.message = closing.message.substr(0, other) + " overrides this";
+  if (closing.end == End::refused) {
+    closing.error.context = closing.message;
+    closing.error = with_own_override(std::move(closing.error));
+    closing.message = closing.error.context;
   }
   return closing;
 }
@@ -102,11 +113,8 @@ SiteChanges::Pending<Result<SiteChanges::Change>> SiteChanges::plan(Request requ
       address && !request.allows(Refusal::replication_account)) {
     const auto site = context_.site_readings(own->master);
     if (const auto read = co_await site.leads_to(*address, other->members); !read && read.error().is_port_closed) {
-      auto error =
-          refusal("nothing listens at {}, from which {} would replicate; --allow replication-account overrides this",
-                  *address, own->alias);
-      error.refusal = info(Refusal::replication_account).name;
-      co_return error;
+      co_return with_own_override(refusal(
+          Refusal::replication_account, "nothing listens at {}, from which {} would replicate", *address, own->alias));
     }
   }
   closing.allow = request.allow;
