@@ -30,7 +30,10 @@ endif()
 
 # What every target of ours is compiled with.
 function(orchestrator_configure_target target)
-  target_compile_features(${target} PUBLIC cxx_std_20)
+  target_compile_features(${target} PUBLIC cxx_std_23)
+  # Even a library without I/O uses the headers of libnet that need no linking.
+  target_include_directories(${target} PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/libnet/include>"
+    PRIVATE "${PROJECT_SOURCE_DIR}/libnet")
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:orchestrator_warnings>)
   orchestrator_compile_together(${target})

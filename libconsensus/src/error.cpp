@@ -1,61 +1,34 @@
 // Names and classes of libconsensus's errors.
 #include "consensus/error.hpp"
 
+#include <array>
 #include <boost/throw_exception.hpp>
 
 namespace consensus {
-namespace {
-
-class Category final : public std::error_category {
- public:
-  const char* name() const noexcept override { return "consensus"; }
-  std::string message(int value) const override {
-    switch (static_cast<Errc>(value)) {
-      case Errc::invalid_argument:
-        return "invalid argument";
-      case Errc::malformed:
-        return "malformed";
-      case Errc::not_leader:
-        return "not the leader";
-      case Errc::outcome_unknown:
-        return "outcome unknown";
-      case Errc::timeout:
-        return "timed out";
-      case Errc::overloaded:
-        return "too much under way";
-      case Errc::change_in_progress:
-        return "another change is in progress";
-      case Errc::not_member:
-        return "not a member of the group";
-      case Errc::no_space:
-        return "no space left";
-      case Errc::storage_failed:
-        return "storage failed";
-      case Errc::corrupt:
-        return "checksum mismatch";
-      case Errc::compacted:
-        return "no longer in the log";
-      case Errc::connection_failed:
-        return "cannot connect";
-      case Errc::tls_failed:
-        return "TLS failed";
-      case Errc::incompatible:
-        return "incompatible peer";
-      case Errc::state_machine_failed:
-        return "state machine failed";
-      case Errc::stopped:
-        return "stopped";
-      case Errc::answer_forgotten:
-        return "applied, but the answer is no longer known";
-    }
-    return "unknown error " + std::to_string(value);
-  }
-};
-
-}  // namespace
 
 const std::error_category& error_category() noexcept {
-  static const Category category;
+  static constexpr auto messages = std::to_array<std::string_view>({
+      "invalid argument",
+      "malformed",
+      "not the leader",
+      "outcome unknown",
+      "timed out",
+      "too much under way",
+      "another change is in progress",
+      "not a member of the group",
+      "no space left",
+      "storage failed",
+      "checksum mismatch",
+      "no longer in the log",
+      "cannot connect",
+      "TLS failed",
+      "incompatible peer",
+      "state machine failed",
+      "stopped",
+      "applied, but the answer is no longer known",
+  });
+  static_assert(messages.size() == static_cast<std::size_t>(Errc::answer_forgotten));
+  static const orchestrator::NamedErrorCategory category("consensus", messages);
   return category;
 }
 

@@ -1,52 +1,28 @@
 // The error category of libkvstore and what its codes mean to people and to callers.
 #include "kvstore/error.hpp"
 
+#include <array>
+
 namespace kvstore {
-namespace {
-
-class Category final : public std::error_category {
- public:
-  [[nodiscard]] const char* name() const noexcept override { return "kvstore"; }
-  [[nodiscard]] std::string message(int value) const override { return text(static_cast<Errc>(value)); }
-
- private:
-  static const char* text(Errc code) {
-    switch (code) {
-      case Errc::invalid_argument:
-        return "invalid argument";
-      case Errc::not_found:
-        return "no such key";
-      case Errc::conflict:
-        return "a key is not at the expected version";
-      case Errc::too_large:
-        return "over a size limit";
-      case Errc::busy:
-        return "too many calls at once";
-      case Errc::connection_failed:
-        return "connection failed";
-      case Errc::connection_lost:
-        return "connection lost";
-      case Errc::timeout:
-        return "deadline passed";
-      case Errc::tls_failed:
-        return "TLS failed";
-      case Errc::access_denied:
-        return "access denied";
-      case Errc::store_failed:
-        return "the store cannot answer";
-      case Errc::protocol_error:
-        return "unexpected answer";
-      case Errc::outcome_unknown:
-        return "it is unknown whether the write took effect";
-    }
-    return "unknown error";
-  }
-};
-
-}  // namespace
 
 const std::error_category& error_category() noexcept {
-  static const Category category;
+  static constexpr auto messages = std::to_array<std::string_view>({
+      "invalid argument",
+      "no such key",
+      "a key is not at the expected version",
+      "over a size limit",
+      "too many calls at once",
+      "connection failed",
+      "connection lost",
+      "deadline passed",
+      "TLS failed",
+      "access denied",
+      "the store cannot answer",
+      "unexpected answer",
+      "it is unknown whether the write took effect",
+  });
+  static_assert(messages.size() == static_cast<std::size_t>(Errc::outcome_unknown));
+  static const orchestrator::NamedErrorCategory category("kvstore", messages);
   return category;
 }
 

@@ -136,7 +136,7 @@ void MasterPublisher::set_stores(std::vector<std::shared_ptr<KvStore>> stores) {
   state_->stores = std::move(stores);
 }
 
-awaitable<PublishReport> MasterPublisher::publish_all(std::vector<ClusterMaster> masters) {
+awaitable<PublishReport> MasterPublisher::publish(std::vector<ClusterMaster> masters) {
   return publish_to(state_->stores_now(), std::move(masters));
 }
 

@@ -2,7 +2,7 @@
 # because the choice of separate compilation must be the same in a whole program.
 add_library(orchestrator_boost STATIC asio.cpp asio_ssl.cpp beast.cpp)
 add_library(orchestrator::boost ALIAS orchestrator_boost)
-target_compile_features(orchestrator_boost PUBLIC cxx_std_20)
+target_compile_features(orchestrator_boost PUBLIC cxx_std_23)
 set_target_properties(orchestrator_boost PROPERTIES EXPORT_NAME boost POSITION_INDEPENDENT_CODE ON)
 target_compile_definitions(orchestrator_boost PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION)
 target_link_libraries(orchestrator_boost PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
@@ -14,6 +14,7 @@ endif()
 set(common_headers "${PROJECT_SOURCE_DIR}/libnet/include")
 target_sources(orchestrator_boost PUBLIC FILE_SET HEADERS BASE_DIRS "${common_headers}"
   FILES "${common_headers}/orchestrator/asio_return_types.hpp" "${common_headers}/orchestrator/blocking.hpp"
+    "${common_headers}/orchestrator/formatter.hpp" "${common_headers}/orchestrator/result.hpp"
     "${common_headers}/orchestrator/version.hpp")
 target_compile_options(orchestrator_boost INTERFACE
   "$<$<IN_LIST:BOOST_ASIO_NO_DEPRECATED,$<TARGET_PROPERTY:COMPILE_DEFINITIONS>>:-includeorchestrator/asio_return_types.hpp>")

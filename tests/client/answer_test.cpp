@@ -288,9 +288,10 @@ TEST_CASE("the leader of the group is named, or it is a failure", "[client]") {
 }
 
 TEST_CASE("a recovery that succeeded with errors is a warning", "[client]") {
-  const auto warning = [](const std::string& message) {
-    return warning_in(find_command("recover").value(), {200, "OK", R"({"Code":"OK","Message":")" + message + "\"}"});
+  const auto warning = [](const std::string& members) {
+    return warning_in(find_command("recover").value(), {200, "OK", R"({"Code":"OK",)" + members + "}"});
   };
-  CHECK(warning("Master failed over").empty());
-  CHECK(warning("Master failed over, with errors: one") == "Master failed over, with errors: one");
+  CHECK(warning(R"("Message":"Master failed over")").empty());
+  CHECK(warning(R"("Message":"Master failed over, with errors: one","HasErrors":true)") ==
+        "Master failed over, with errors: one");
 }

@@ -20,7 +20,7 @@ PKG_CONFIG_LIBDIR=$(find "$work/prefix" -name pkgconfig)
 export PKG_CONFIG_LIBDIR
 
 read -ra flags < <(pkg-config --cflags --libs orchestrator-kvstore orchestrator-topology-discovery)
-"$compiler" -std=c++20 "$source_dir/tests/consumer/toolchain/main.cpp" "${flags[@]}" -o consumer
+"$compiler" -std=c++23 "$source_dir/tests/consumer/toolchain/main.cpp" "${flags[@]}" -o consumer
 ./consumer
 test -f "$(pkg-config --variable=other_compiler_source orchestrator-kvstore)"
 

@@ -1,11 +1,13 @@
 // Errors of libconsensus: one code enumeration, one error value that names its context, one result type.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <ostream>
 #include <string>
 #include <system_error>
 #include <utility>
+
+#include "orchestrator/formatter.hpp"
+#include "orchestrator/result.hpp"
 
 namespace consensus {
 
@@ -60,18 +62,10 @@ inline Error make_error(Errc code, std::string context) {
 // Lets Result<T>::value() throw; found by argument-dependent look-up.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
-// A value or an Error. Not looking at it is a compiler warning.
 template <class T>
-class [[nodiscard]] Result : public boost::system::result<T, Error> {
- public:
-  using boost::system::result<T, Error>::result;
-};
+using Result = orchestrator::BasicResult<T, Error>;
 
-// For test frameworks and logs: the error's message, or that there is none; the value need not be printable.
-template <class T>
-std::ostream& operator<<(std::ostream& out, const Result<T>& result) {
-  return result.has_value() ? out << "a value" : out << result.error();
-}
+using orchestrator::enable_formatter;
 
 }  // namespace consensus
 

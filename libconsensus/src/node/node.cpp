@@ -40,7 +40,7 @@ boost::asio::awaitable<Result<void>> Node::form(std::vector<std::string> nodes, 
   return running_->form(std::move(nodes), options);
 }
 
-boost::asio::awaitable<Result<Applied>> Node::propose_command(std::string command, ProposeOptions options) {
+boost::asio::awaitable<Result<Applied>> Node::propose(std::string command, ProposeOptions options) {
   return running_->propose(std::move(command), std::move(options));
 }
 
@@ -48,7 +48,7 @@ boost::asio::awaitable<Result<Index>> Node::read_barrier(ReadMode mode, TimePoin
   return running_->read_barrier(mode, deadline);
 }
 
-boost::asio::awaitable<Result<Index>> Node::change_members(ConfigurationChange change, TimePoint deadline) {
+boost::asio::awaitable<Result<Index>> Node::change(ConfigurationChange change, TimePoint deadline) {
   return running_->change(std::move(change), deadline);
 }
 

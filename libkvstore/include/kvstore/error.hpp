@@ -1,12 +1,14 @@
 // Errors of libkvstore: one code enumeration, one error value that names its context, one result type.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <concepts>
 #include <ostream>
 #include <string>
 #include <system_error>
 #include <utility>
+
+#include "orchestrator/formatter.hpp"
+#include "orchestrator/result.hpp"
 
 namespace kvstore {
 
@@ -61,18 +63,10 @@ std::ostream& operator<<(std::ostream& out, const std::same_as<Error> auto& erro
 // Lets Result<T>::value() throw std::system_error; found by argument-dependent look-up.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
-// A value or an Error. Not looking at it is a compiler warning.
 template <class T>
-class [[nodiscard]] Result : public boost::system::result<T, Error> {
- public:
-  using boost::system::result<T, Error>::result;
-};
+using Result = orchestrator::BasicResult<T, Error>;
 
-// Prints the error's message, or that there is none; the value need not be printable.
-template <class T>
-std::ostream& operator<<(std::ostream& out, const Result<T>& result) {
-  return result.has_value() ? out << "a value" : out << result.error();
-}
+using orchestrator::enable_formatter;
 
 }  // namespace kvstore
 

@@ -24,7 +24,7 @@ struct KeyValue {
 };
 
 // `flags` is a number that some stores keep with a value, and that readers of the value do not see
-// (StoreOperations::keeps_flags).
+// (KvStore::keeps_flags).
 struct Entry {
   std::string key{};
   std::string value{};

@@ -25,7 +25,7 @@ Result<std::shared_ptr<KvStore>> make_consul_store(ConsulOptions options) {
   return std::shared_ptr<KvStore>(std::make_shared<consul::Store>(std::move(*agent)));
 }
 
-awaitable<Result<std::vector<std::string>>> consul::datacenters(ConsulOptions options, Deadline deadline) {
+awaitable<Result<std::vector<std::string>>> consul_datacenters(ConsulOptions options, Deadline deadline) {
   ConsulDatacenters all(std::move(options));
   auto names = co_await all.names(deadline);
   co_return names;

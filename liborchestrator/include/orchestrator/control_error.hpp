@@ -2,17 +2,17 @@
 #pragma once
 
 #include <array>
-#include <boost/system/result.hpp>
 #include <cstddef>
 #include <memory>
 #include <ostream>
-#include <span>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <vector>
 
 #include "orchestrator/detail/result_exception.hpp"
+#include "orchestrator/formatter.hpp"
+#include "orchestrator/result.hpp"
 
 namespace topology::operations {
 struct Report;
@@ -43,22 +43,6 @@ inline constexpr auto control_error_names = std::to_array<std::string_view>(
 [[nodiscard]] constexpr std::string_view to_string(ControlErrc code) {
   return name_of(code);
 }
-
-// The category of an enumeration that starts at 0. Its codes start at 1, because std::error_code takes 0 for success.
-class NamedErrorCategory final : public std::error_category {
- public:
-  NamedErrorCategory(const char* name, std::span<const std::string_view> messages) : name_(name), messages_(messages) {}
-
-  [[nodiscard]] const char* name() const noexcept override { return name_; }
-  [[nodiscard]] std::string message(int value) const override {
-    const auto index = static_cast<std::size_t>(value) - 1;
-    return std::string(index < messages_.size() ? messages_[index] : "unknown error");
-  }
-
- private:
-  const char* name_;
-  std::span<const std::string_view> messages_;
-};
 
 [[nodiscard]] inline std::error_code make_error_code(ControlErrc code) noexcept {
   static const NamedErrorCategory category("orchestrator.control", control_error_names);
@@ -93,16 +77,8 @@ struct ControlError {
   }
 };
 
-// A value or a ControlError.
 template <class T>
-class [[nodiscard]] ControlResult : public boost::system::result<T, ControlError> {
- public:
-  using boost::system::result<T, ControlError>::result;
-
-  friend std::ostream& operator<<(std::ostream& out, const ControlResult& result) {
-    return result.has_value() ? out << "a value" : out << result.error();
-  }
-};
+using ControlResult = BasicResult<T, ControlError>;
 
 }  // namespace orchestrator
 

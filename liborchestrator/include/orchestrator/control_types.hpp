@@ -84,45 +84,39 @@ struct Outage {
 };
 
 struct RecoverOptions {
-  RecoverOptions() = default;
-
-  std::optional<topology::InstanceKey> candidate;  // promote this replica or none
+  std::optional<topology::InstanceKey> candidate{};  // promote this replica or none
   bool dry_run = false;
   bool force = false;  // overrides refusals that lose no transaction
   bool accept_data_loss = false;
-  std::vector<std::string> allow;  // names in topology/refusal.hpp
+  std::vector<std::string> allow{};  // names in topology/refusal.hpp
 };
 
 // Not derived from RecoverOptions: force_failover() would then accept it, and ignore expected_master.
 struct SwitchoverOptions {
-  SwitchoverOptions() = default;
-
-  std::optional<topology::InstanceKey> candidate;  // promote this replica or none
-  std::string expected_master;  // host:port; if set, the switchover is refused unless this is the master
+  std::optional<topology::InstanceKey> candidate{};  // promote this replica or none
+  std::string expected_master{};  // host:port; if set, the switchover is refused unless this is the master
   bool dry_run = false;
   // As in topology::operations::Request:
   bool force = false;
   bool accept_data_loss = false;
-  std::vector<std::string> allow;
-  std::optional<std::string> channel;
-  std::string tag;
-  std::string id;
-  std::string expected_topology;
+  std::vector<std::string> allow{};
+  std::optional<std::string> channel{};
+  std::string tag{};
+  std::string id{};
+  std::string expected_topology{};
 };
 
 // For set_source(), remove_source() and promote().
 struct SourceOptions {
-  SourceOptions() = default;
-
   bool standby = false;  // of set_source(): the cluster takes no writes until promote()
   bool dry_run = false;
   // As in topology::operations::Request:
   bool force = false;
   bool accept_data_loss = false;
-  std::vector<std::string> allow;
-  std::string tag;
-  std::string id;
-  std::string expected_topology;
+  std::vector<std::string> allow{};
+  std::string tag{};
+  std::string id{};
+  std::string expected_topology{};
 };
 
 // A recovery that has succeeded or, in a dry run, would.
@@ -209,12 +203,10 @@ struct ClusterExplanation {
 };
 
 struct ReplicaOptions {
-  ReplicaOptions() = default;
-
   // An administrator of all the cluster's servers and of the new one. The leader logs in with it, and stores nothing.
   std::string user = "root";
-  std::string password;
-  std::string position;              // the GTIDs of a restored backup; MySQL 8.0.17 and later usually know them
+  std::string password{};
+  std::string position{};            // the GTIDs of a restored backup; MySQL 8.0.17 and later usually know them
   bool accepts_differences = false;  // the restored backup may lack tables or accounts of the master
   bool dry_run = false;
 };

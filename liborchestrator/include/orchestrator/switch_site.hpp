@@ -10,14 +10,12 @@
 namespace orchestrator {
 
 struct SwitchSiteOptions {
-  SwitchSiteOptions() = default;
-
   // By which the old primary reaches the new one, as "host:port". The default is the address that was given last,
   // or else the standby's present master.
-  std::string source;
+  std::string source{};
   bool dry_run = false;
-  std::vector<std::string> allow;  // refusals of closing the primary, such as "version"; see topology/refusal.hpp
-  std::string id;                  // see Control
+  std::vector<std::string> allow{};  // refusals of closing the primary, such as "version"; see topology/refusal.hpp
+  std::string id{};                  // see Control
   Control::OnStep on_step;
 };
 

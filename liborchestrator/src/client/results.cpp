@@ -85,7 +85,7 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   if (request.form == ControlRequest::Form::bytes && answer.status == 200) return json::value(answer.body);
   auto body = net::parse_json_or_null(answer.body, {.allow_invalid_utf8 = true});
   if (request.api == ControlRequest::Api::legacy && field(body, "Code") == "ERROR") {
-    // The legacy API has one status for all errors.
+    // The legacy API has one status for all errors. The word is part of the Go program's format.
     const auto text = text_at(body, "Message");
     return ControlError{text.contains("Unauthorized") ? ControlErrc::access_denied : ControlErrc::unavailable, text};
   }
@@ -97,8 +97,6 @@ ControlResult<json::value> body_or_error(const ControlRequest& request, const Ht
   auto message = text_at(body, "title");
   if (message.empty()) message = "unexpected answer with status " + std::to_string(answer.status) + " " + answer.reason;
   auto kind = kind_of_problem(answer.status, body);
-  // Earlier releases name no kind.
-  if (!kind && answer.status == 422 && !request.changes) kind = ControlErrc::refused;
   if (!kind || kind == ControlErrc::outcome_unknown) kind = without_answer(request, message).code;
   const auto report = field(body, "report");
   return ControlError{*kind,
@@ -179,7 +177,7 @@ void decode(const json::value& from, RecoverySummary& recovery) {
   recovery.cause = text_at(analysis, "Analysis");
   // An operator's request is recorded as the death of the master, with this evidence; see Supervisor::recover().
   const auto evidence = texts_at(analysis, "Evidence");
-  recovery.is_forced = !evidence.empty() && evidence.front().starts_with("presumed dead");
+  recovery.is_forced = !evidence.empty() && evidence.front() == topology::supervisor::forced_evidence;
   recovery.requested_command = text_at(analysis, "RequestedCommand");
   recovery.requested_by = text_at(analysis, "RequestedBy");
 }

@@ -1,9 +1,10 @@
 // Errors of the HTTP server's start, and the result type that carries them.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <string>
 #include <system_error>
+
+#include "orchestrator/result.hpp"
 
 namespace orchestrator::http {
 
@@ -19,9 +20,6 @@ struct Error {
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
 template <class T>
-class [[nodiscard]] Result : public boost::system::result<T, Error> {
- public:
-  using boost::system::result<T, Error>::result;
-};
+using Result = BasicResult<T, Error>;
 
 }  // namespace orchestrator::http

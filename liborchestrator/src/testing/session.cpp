@@ -159,8 +159,8 @@ Session::~Session() {
   links.extract(this).mapped()->close();
 }
 
-asio::awaitable<Result<std::unique_ptr<Session>>> Session::open(asio::any_io_executor executor, ConnectOptions options,
-                                                                Deadline deadline) {
+asio::awaitable<Result<std::unique_ptr<Session>>> Session::connect(asio::any_io_executor executor,
+                                                                   ConnectOptions options, Deadline deadline) {
   const Wait wait{simulation::server_at(options.server.hostname), deadline};
   if (ClientHost::current == nullptr || wait.server >= ClientHost::current->world.servers.size()) {
     co_return make_error(Errc::name_resolution, options.server.to_string() + " is not a simulated server");

@@ -1,12 +1,14 @@
 // Errors of libtopology: one code enumeration, one error value that names its context, one result type.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <ostream>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
+
+#include "orchestrator/formatter.hpp"
+#include "orchestrator/result.hpp"
 
 namespace topology {
 
@@ -67,17 +69,18 @@ inline Error make_error(Errc code, std::string context) {
 // Lets Result<T>::value() throw; found by argument-dependent look-up.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
-// A value or an Error. Not looking at it is a compiler warning.
 template <class T>
-class [[nodiscard]] Result : public boost::system::result<T, Error> {
- public:
-  using boost::system::result<T, Error>::result;
-};
+using Result = orchestrator::BasicResult<T, Error>;
 
-// For test frameworks and logs: the error's message, or that there is none; the value need not be printable.
-template <class T>
-std::ostream& operator<<(std::ostream& out, const Result<T>& result) {
-  return result.has_value() ? out << "a value" : out << result.error();
+using orchestrator::enable_formatter;
+namespace operations {
+using orchestrator::enable_formatter;
+}
+namespace recovery {
+using orchestrator::enable_formatter;
+}
+namespace supervisor {
+using orchestrator::enable_formatter;
 }
 
 }  // namespace topology

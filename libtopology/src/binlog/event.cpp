@@ -5,7 +5,7 @@
 #include <boost/algorithm/hex.hpp>
 #include <boost/crc.hpp>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::binlog {
 namespace {

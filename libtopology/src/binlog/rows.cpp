@@ -2,7 +2,7 @@
 // servers.
 #include "binlog/rows.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::binlog {
 namespace {

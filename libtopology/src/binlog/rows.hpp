@@ -9,6 +9,8 @@
 
 namespace topology::binlog {
 
+using orchestrator::enable_formatter;
+
 struct TableName {
   std::string schema;
   std::string table;

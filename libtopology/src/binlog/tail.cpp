@@ -6,7 +6,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <regex>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::binlog {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/rejoin.hpp"

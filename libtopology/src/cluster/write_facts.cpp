@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "cluster/unseen_successor.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/overloaded.hpp"
 
 namespace topology::cluster {

@@ -2,7 +2,7 @@
 #include "control/applier_threads.hpp"
 
 #include "control/control_statements.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/dialect.hpp"
 
 namespace topology::mysql {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 namespace {

@@ -7,7 +7,7 @@
 #include "control/failover_settings.hpp"
 #include "control/rewind_statements.hpp"
 #include "control/slave_position.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/overloaded.hpp"
 #include "mysql/replica_list.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <boost/algorithm/string.hpp>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "control/privileges.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/without_throwing.hpp"
 

@@ -7,7 +7,7 @@
 #include <iomanip>
 #include <sstream>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 namespace {

@@ -2,7 +2,7 @@
 #include "control/failed_commits.hpp"
 
 #include "control/control_statements.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 

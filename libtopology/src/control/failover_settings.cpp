@@ -9,7 +9,7 @@
 #include <string>
 
 #include "control/privileges.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/decode.hpp"
 
 namespace topology::mysql {

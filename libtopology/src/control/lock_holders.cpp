@@ -2,7 +2,7 @@
 // MariaDB 10.11 and MySQL 8.4).
 #include "control/lock_holders.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 namespace {

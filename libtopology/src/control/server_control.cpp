@@ -70,8 +70,9 @@ asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change chang
 ServerControl::ServerControl(std::unique_ptr<ControlBackend> backend) : backend_(std::move(backend)) {}
 ServerControl::~ServerControl() = default;
 
-asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::open(asio::any_io_executor executor,
-                                                                            ConnectOptions options, Deadline deadline) {
+asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::connect(asio::any_io_executor executor,
+                                                                               ConnectOptions options,
+                                                                               Deadline deadline) {
   auto on_statement = std::exchange(options.on_statement, nullptr);
   const bool only_observes = options.refuses_changes;
   const bool is_model = options.model != nullptr;
@@ -91,7 +92,7 @@ asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::open(asio
 }
 
 asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::connect_again(Deadline deadline) const {
-  return open(backend_->own_executor, backend_->own_options, deadline);
+  return connect(backend_->own_executor, backend_->own_options, deadline);
 }
 
 const InstanceKey& ServerControl::key() const noexcept {

@@ -6,7 +6,7 @@
 #include "control/events.hpp"
 #include "control/failover_settings.hpp"
 #include "control/lock_holders.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/server_error.hpp"
 #include "mysql/without_throwing.hpp"
 #include "topology/detail/ascii.hpp"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
 #include "core/gtid_list.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::mysql {
 

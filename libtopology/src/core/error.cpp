@@ -1,55 +1,32 @@
 // Names and classes of libtopology's errors.
 #include "topology/error.hpp"
 
+#include <array>
 #include <boost/throw_exception.hpp>
 
 #include "core/error_numbers.hpp"
 
 namespace topology {
-namespace {
-
-class Category final : public std::error_category {
- public:
-  const char* name() const noexcept override { return "topology"; }
-  std::string message(int value) const override {
-    switch (static_cast<Errc>(value)) {
-      case Errc::invalid_argument:
-        return "invalid argument";
-      case Errc::parse_error:
-        return "malformed text";
-      case Errc::name_resolution:
-        return "host name cannot be resolved";
-      case Errc::connection_failed:
-        return "cannot connect";
-      case Errc::connection_lost:
-        return "connection lost";
-      case Errc::timeout:
-        return "timed out";
-      case Errc::access_denied:
-        return "access denied";
-      case Errc::tls_failed:
-        return "TLS failed";
-      case Errc::query_failed:
-        return "statement failed";
-      case Errc::unsupported:
-        return "not supported by the server";
-      case Errc::canceled:
-        return "canceled";
-      case Errc::wrong_server:
-        return "another server answers there";
-      case Errc::busy:
-        return "busy";
-      case Errc::unsafe:
-        return "unsafe or impossible";
-    }
-    return "unknown error " + std::to_string(value);
-  }
-};
-
-}  // namespace
 
 const std::error_category& error_category() noexcept {
-  static const Category category;
+  static constexpr auto messages = std::to_array<std::string_view>({
+      "invalid argument",
+      "malformed text",
+      "host name cannot be resolved",
+      "cannot connect",
+      "connection lost",
+      "timed out",
+      "access denied",
+      "TLS failed",
+      "statement failed",
+      "not supported by the server",
+      "canceled",
+      "another server answers there",
+      "busy",
+      "unsafe or impossible",
+  });
+  static_assert(messages.size() == static_cast<std::size_t>(Errc::unsafe));
+  static const orchestrator::NamedErrorCategory category("topology", messages);
   return category;
 }
 

@@ -152,7 +152,7 @@ TransactionSet FailureDetector::lost_commits(const InstanceKey& master) const {
   return watch ? watch->lost_commits() : TransactionSet();
 }
 
-asio::awaitable<Judgement> FailureDetector::investigate_master(InstanceKey master, mysql::Deadline deadline) {
+asio::awaitable<Judgement> FailureDetector::investigate(InstanceKey master, mysql::Deadline deadline) {
   const auto watch = impl_->find(master);
   if (!watch) {
     co_return Judgement{FailureVerdict::cannot_judge, master.to_string() + " is not watched"};

@@ -30,7 +30,7 @@ void Discovery::restore(DiscoveryMemory memory) {
   if (master_notifier_) master_notifier_->remember();
 }
 
-asio::awaitable<ObservationResult> Discovery::discover_instance(InstanceKey key) {
+asio::awaitable<ObservationResult> Discovery::discover(InstanceKey key) {
   return fleet_->discover(std::move(key));
 }
 
@@ -58,7 +58,7 @@ std::vector<InstanceKey> Discovery::unread_seeds() const {
   return fleet_->unread_seeds();
 }
 
-asio::awaitable<ObservationResult> Discovery::refresh_instance(InstanceKey key) {
+asio::awaitable<ObservationResult> Discovery::refresh(InstanceKey key) {
   return fleet_->refresh(std::move(key));
 }
 
@@ -78,7 +78,7 @@ std::size_t Discovery::forget_cluster(const ClusterId& id) {
   return fleet_->forget_cluster(id);
 }
 
-asio::awaitable<Result<InstanceKey>> Discovery::resolve_key(InstanceKey key) {
+asio::awaitable<Result<InstanceKey>> Discovery::resolve(InstanceKey key) {
   return fleet_->identify(std::move(key));
 }
 

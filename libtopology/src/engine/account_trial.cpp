@@ -7,7 +7,7 @@
 #include <span>
 
 #include "control/privileges.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
 #include "topology/mysql/server_model.hpp"

@@ -2,7 +2,7 @@
 #include "engine/restart_checks.hpp"
 
 #include "binlog/event.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"

@@ -3,7 +3,7 @@
 
 #include "control/decode_state.hpp"
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 

@@ -1,7 +1,7 @@
 // Runs a query on a server of an operation.
 #pragma once
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "engine/server.hpp"
 
 namespace topology::operations {

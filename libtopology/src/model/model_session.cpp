@@ -6,7 +6,7 @@
 
 #include "control/control_session.hpp"
 #include "control/decode_state.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "core/time_slice.hpp"
 

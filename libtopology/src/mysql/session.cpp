@@ -39,8 +39,8 @@ Session::~Session() {
   connection_->shut();
 }
 
-asio::awaitable<Result<std::unique_ptr<Session>>> Session::open(asio::any_io_executor executor, ConnectOptions options,
-                                                                Deadline deadline) {
+asio::awaitable<Result<std::unique_ptr<Session>>> Session::connect(asio::any_io_executor executor,
+                                                                   ConnectOptions options, Deadline deadline) {
   auto connection = std::make_shared<Connection>(executor, options);
   auto operation = connection->connect(deadline);
   auto connected = co_await without_throwing(std::move(operation));

@@ -90,8 +90,8 @@ Done leave_co_master(Operation& operation, Server& master, ReplicationChannel ow
 
 Done prepare_co_master(Operation& operation, Server& master, Server& replica, ReplicationChannel channel) {
   if (!replica.state.read_only || !channel.is_replicating()) {
-    co_return refusal(replica.state.read_only ? "that one's replication is not running"
-                                              : "that one is writable; use set-read-only first");
+    co_return refusal("{}", replica.state.read_only ? "that one's replication is not running"
+                                                    : "that one is writable; use set-read-only first");
   }
   SourceUse use{.channel = channel.name, .by_gtid = channel.uses_gtid()};
   auto done = co_await check_source(operation, master, replica, std::move(use));

@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <optional>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "engine/log_scan.hpp"
 #include "topology/mysql/server_control.hpp"
 

@@ -107,7 +107,7 @@ Function function_of(Kind kind) {
 }
 
 template <class... Values>
-Error bad_argument(std::string_view pattern, const Values&... values) {
+Error bad_argument(std::format_string<const Values&...> pattern, const Values&... values) {
   return make_error(Errc::invalid_argument, format(pattern, values...));
 }
 
@@ -203,8 +203,8 @@ Done perform(Operation& operation) {
         text_of(done.error()));
   }
   if (auto& report = operation.report; done && report.message.empty()) {
-    report.message = format(operation.row->done, request.instance,
-                            report.successor.value_or(request.destination.value_or(InstanceKey())));
+    const auto other = report.successor.value_or(request.destination.value_or(InstanceKey()));
+    report.message = std::vformat(operation.row->done, std::make_format_args(request.instance, other));
   }
   co_return done;
 }

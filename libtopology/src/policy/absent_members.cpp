@@ -1,7 +1,7 @@
 // Only a probe that is newer than the loss counts.
 #include "policy/absent_members.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/overdue_probe.hpp"
 #include "recovery/assessment.hpp"
 #include "topology/problems.hpp"

@@ -1,7 +1,7 @@
 // Tells an operator's change from a loss by whether the server is still the same process.
 #include "policy/cluster_record.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "core/stored_json.hpp"
 #include "policy/fleet_evidence.hpp"

@@ -1,7 +1,7 @@
 // Semi-sync has counters of its own; a wait for the disk shows only in the process list.
 #include "policy/commit_watch.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::supervisor {
 

@@ -4,7 +4,7 @@
 #include <boost/algorithm/string/classification.hpp>
 #include <boost/algorithm/string/split.hpp>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/destroyed.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "policy/contenders.hpp"
 #include "policy/fleet_evidence.hpp"

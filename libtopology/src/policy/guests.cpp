@@ -1,7 +1,7 @@
 // Only the servers tell one site about the other, so the two may have different groups.
 #include "policy/guests.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/outside_channels.hpp"
 #include "policy/overdue_probe.hpp"
 #include "topology/remedy.hpp"

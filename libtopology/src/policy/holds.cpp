@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
 #include "policy/restored_cluster.hpp"

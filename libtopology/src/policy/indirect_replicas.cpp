@@ -1,7 +1,7 @@
 // An intermediate master that answers, but is cut off from its master, starts no recovery.
 #include "policy/indirect_replicas.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/commit_watch.hpp"
 #include "recovery/ackers.hpp"
 #include "topology/problems.hpp"

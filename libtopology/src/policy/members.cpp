@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "mysql/server_error.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/destroyed_gtids.hpp"

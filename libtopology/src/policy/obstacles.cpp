@@ -1,7 +1,7 @@
 // One condition after the other, as an operator would go through them.
 #include "policy/obstacles.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/holds.hpp"
 #include "policy/recovered_kind.hpp"
 #include "topology/remedy.hpp"

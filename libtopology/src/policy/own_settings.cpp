@@ -1,7 +1,7 @@
 // A command overrides an entry for the cluster, which overrides the general setting.
 #include "policy/own_settings.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "policy/own_settings.hpp"
 #include "recovery/assessment.hpp"

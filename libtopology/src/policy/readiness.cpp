@@ -7,7 +7,7 @@
 #include <ranges>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/destroyed_gtids.hpp"
 #include "policy/intent.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "detection/receiver_restart.hpp"
 #include "policy/readiness_action.hpp"
 #include "recovery/assessment.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/obstacles.hpp"
 #include "topology/detail/shell_command.hpp"
 #include "topology/remedy.hpp"

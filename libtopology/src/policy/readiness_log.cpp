@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::supervisor {
 namespace {

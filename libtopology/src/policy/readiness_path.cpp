@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/readiness_action.hpp"
 #include "policy/readiness_inputs.hpp"

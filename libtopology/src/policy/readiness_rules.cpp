@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/readiness_action.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "net/json.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/remedy.hpp"

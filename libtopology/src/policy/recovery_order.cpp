@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "net/json.hpp"
 #include "topology/detail/shell_command.hpp"
 

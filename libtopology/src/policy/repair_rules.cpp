@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "detection/receiver_restart.hpp"
 #include "recovery/assessment.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "core/cluster_identity.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"

@@ -1,7 +1,7 @@
 // The operations make their own checks; these rules only say which one is worth trying.
 #include "policy/return_rules.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/members.hpp"
 #include "recovery/assessment.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/read_only_masters.hpp"

@@ -1,7 +1,7 @@
 // Judges a cluster by the latest answer of its paired site.
 #include "policy/site_pairs.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/guests.hpp"
 #include "topology/remedy.hpp"
 

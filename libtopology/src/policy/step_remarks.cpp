@@ -1,7 +1,7 @@
 // The forms are read by web/src/timeline.ts.
 #include "policy/step_remarks.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "topology/text.hpp"
 
 namespace topology::supervisor {

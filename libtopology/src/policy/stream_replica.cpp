@@ -1,7 +1,7 @@
 // The record stores each choice before it is published.
 #include "policy/stream_replica.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"

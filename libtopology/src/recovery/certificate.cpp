@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "following.hpp"
 #include "recovery/doubt.hpp"
 #include "semi_sync_proof.hpp"

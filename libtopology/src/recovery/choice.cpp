@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "following.hpp"
 #include "ranking.hpp"
 #include "recovery/durability_proof.hpp"

@@ -1,7 +1,7 @@
 // File times show a copy. A snapshot keeps them, so the contents are compared too.
 #include "recovery/data_mark.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/outside_channels.hpp"
 #include "core/server_start.hpp"
 #include "recovery/transactions.hpp"

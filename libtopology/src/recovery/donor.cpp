@@ -1,7 +1,7 @@
 // Tells the lost master's own transactions by its UUID or server id.
 #include "recovery/donor.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/instance.hpp"
 

@@ -6,7 +6,7 @@
 #include <regex>
 
 #include "binlog/tail.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/transactions.hpp"
 

@@ -1,7 +1,7 @@
 // The part of the assessment that finds the commits that a server lacks before it takes writes.
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/recovery/rejoin.hpp"

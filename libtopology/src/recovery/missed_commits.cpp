@@ -1,7 +1,7 @@
 // The part of the assessment that compares a replica with its cluster before it takes writes without a failover.
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "following.hpp"
 #include "master_history.hpp"
 #include "safety/rules.hpp"

@@ -5,7 +5,7 @@
 #include <array>
 #include <ranges>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 
 namespace topology::safety {
 namespace {

@@ -1,7 +1,7 @@
 // Does the master still commit afterwards? Source: MySQL Reference Manual, "Semisynchronous Replication".
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "safety/rules.hpp"
 
 namespace topology::safety {

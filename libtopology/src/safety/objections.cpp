@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "safety/rules.hpp"
 #include "topology/detail/shell_command.hpp"
 

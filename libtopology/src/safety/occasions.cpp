@@ -1,7 +1,7 @@
 // May this server take writes?
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "safety/rules.hpp"
 
 namespace topology::safety {
@@ -59,8 +59,8 @@ Objection second_writer(const std::vector<SecondWriter>& writers, Occasion occas
   std::ranges::transform(writers, std::back_inserter(keys), &SecondWriter::key);
   if (occasion == Occasion::automatic_reopening) {
     const bool is_co_master = writers.front().kind == SecondWriter::Kind::co_master;
-    return {Refusal::second_writer,
-            format(is_co_master ? "{} takes the writes" : "its former replica {} takes writes", keys.front())};
+    return {Refusal::second_writer, is_co_master ? format("{} takes the writes", keys.front())
+                                                 : format("its former replica {} takes writes", keys.front())};
   }
   const auto reason = format("{} takes writes too", join(keys, ", "));
   // A namesake may be a copy for tests, or a cluster at another site.

@@ -1,7 +1,7 @@
 // May this relay log be deleted? Only if a server has its transactions in a binary log.
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "safety/rules.hpp"
 
 namespace topology::safety {

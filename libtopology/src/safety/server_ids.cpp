@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "topology/instance.hpp"
 #include "topology/server_identity.hpp"
 

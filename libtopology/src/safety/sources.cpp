@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"

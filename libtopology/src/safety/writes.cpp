@@ -1,7 +1,7 @@
 // May this replica take its master's place?
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
 #include "recovery/transactions.hpp"
@@ -22,8 +22,9 @@ void add_forbidden_places(const Contender& server, const Vacancy& vacancy, Objec
     const auto& own = server.instance->attributes.*place;
     const auto& wanted = vacancy.master.instance->attributes.*place;
     if (!wanted.empty() && own != wanted) {
-      found.push_back({Refusal::place, format(own.empty() ? "its {} is not known" : "is in {} {}", kind, own) +
-                                           format("; {} was in {} and {} is on", vacancy.master.key, wanted, option)});
+      found.push_back(
+          {Refusal::place, (own.empty() ? format("its {} is not known", kind) : format("is in {} {}", kind, own)) +
+                               format("; {} was in {} and {} is on", vacancy.master.key, wanted, option)});
     }
   };
   if (vacancy.policy->prevent_cross_data_center) {

@@ -6,7 +6,6 @@ else()
   find_package(orchestrator CONFIG REQUIRED COMPONENTS topology kvstore)
 endif()
 add_executable(consumer main.cpp store_calls.cpp topology_calls.cpp)
-target_compile_features(consumer PRIVATE cxx_std_20)
 target_link_libraries(consumer PRIVATE topology::discovery kvstore::consul)
 # With the sources it would take minutes to compile.
 if(NOT ORCHESTRATOR_SOURCE)

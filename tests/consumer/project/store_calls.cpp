@@ -35,7 +35,8 @@ boost::asio::awaitable<int> write(kvstore::KvStore& store, kvstore::Deadline dea
   wrong += expect(billing.has_value() && billing->value == address, "the value comes back");
   if (!billing) co_return wrong;
   const kvstore::Check check{"services/billing", billing->version};
-  done = co_await store.transact({{"services/a", address}, {"services/b", address}, check}, deadline);
+  done = co_await store.transact({kvstore::Put{"services/a", address}, kvstore::Put{"services/b", address}, check},
+                                 deadline);
   wrong += expect(done.has_value(), "a transaction in braces");
   const auto all = co_await store.list("services", deadline);
   wrong += expect(all.has_value() && all->size() == 4, "all are there");

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "fleet.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/own_settings.hpp"

@@ -459,9 +459,8 @@ json::value json_of(const HttpAnswer& answer) {
 std::string warning_in(const Command& command, const HttpAnswer& answer) {
   if (command.effect != Effect::recovers) return {};
   const json::value value = json_of(answer);
-  const std::string text = raw_text_of(member_or_null(value, "Message"));
-  if (is_error_envelope(value) || !text.contains(", with errors: ")) return {};
-  return one_line(text);
+  const bool is_warning = !is_error_envelope(value) && member_or_null(value, "HasErrors") == true;
+  return is_warning ? one_line(raw_text_of(member_or_null(value, "Message"))) : "";
 }
 
 std::vector<std::string> notes_in(const Command& command, const Options& options, const HttpAnswer& answer) {

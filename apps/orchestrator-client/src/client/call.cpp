@@ -24,19 +24,9 @@ Failure no_such_path(const std::string& node, std::string_view path) {
                  "' (404 Not Found): its release lacks that, or the URL is not that of its API"};
 }
 
-// A server of an earlier release says so only in its message.
 bool has_ended_with_errors(const HttpAnswer& answer) {
   const auto envelope = json_of(answer);
-  return envelope.is_object() &&
-         (member_or_null(envelope, "HasErrors") == true ||
-          raw_text_of(member_or_null(envelope, "Message")).find(", with errors: ") != std::string::npos);
-}
-
-// A group that is being upgraded may refuse the id. An operation that was attempted has a report.
-bool has_not_begun(const HttpAnswer& answer) {
-  const auto envelope = json_of(answer);
-  return answer.status == 500 && member_or_null(envelope, "Code") == "ERROR" &&
-         member_or_null(envelope, "Details").is_null();
+  return envelope.is_object() && member_or_null(envelope, "HasErrors") == true;
 }
 
 // Prints the same as without --strict.
@@ -117,8 +107,7 @@ Result<std::string> send(const Command& command, const Options& options, const s
   }
   const auto tagged = progress ? path + "&tag=" + progress->tag() : path;
   const bool has_id = command.operation != nullptr && command.effect != Effect::reads && !options.dry_run;
-  auto answer = api.get(has_id ? tagged + "&id=" + new_request_id() : tagged, command.effect);
-  if (has_id && has_not_begun(answer)) answer = api.get(tagged, command.effect);
+  const auto answer = api.get(has_id ? tagged + "&id=" + new_request_id() : tagged, command.effect);
   progress.reset();
   auto result = render(command, options, answer);
   if (options.json && prints_whole_answer(command.output)) result = as_json(result, answer);

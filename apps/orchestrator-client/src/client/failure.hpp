@@ -1,10 +1,11 @@
 // Failure: why a command of the client ended without a result.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <stdexcept>
 #include <string>
 #include <utility>
+
+#include "orchestrator/result.hpp"
 
 namespace orchestrator::client {
 
@@ -26,14 +27,7 @@ struct Failure {
   throw std::runtime_error(failure.message);
 }
 
-// A value or a Failure. Not looking at it is a compiler warning.
 template <class T>
-class [[nodiscard]] Result : public boost::system::result<T, Failure> {
-  using Base = boost::system::result<T, Failure>;
-
- public:
-  Result(T value) : Base(boost::system::in_place_value, std::move(value)) {}
-  Result(Failure failure) : Base(boost::system::in_place_error, std::move(failure)) {}
-};
+using Result = BasicResult<T, Failure>;
 
 }  // namespace orchestrator::client

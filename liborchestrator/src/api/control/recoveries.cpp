@@ -130,7 +130,6 @@ std::string with_reason(const std::string& message, const std::string& reason) {
   return reason.empty() ? message : message + ": " + reason;
 }
 
-// Clients of earlier releases show a message with these words as a warning.
 std::string with_errors(std::string message, const RecoveryOutcome& outcome) {
   const char* separator = ", with errors: ";
   for (const auto& error : outcome.errors) {

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "operations/failover/failover.hpp"
 
 namespace topology::recovery {

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
 #include "recovery/assessment.hpp"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <map>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "recovery/following.hpp"

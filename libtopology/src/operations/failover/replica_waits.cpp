@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "control/applier_threads.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "engine/configured_account.hpp"
 #include "engine/waits.hpp"
 #include "operations/failover/replica_session.hpp"

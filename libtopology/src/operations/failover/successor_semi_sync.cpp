@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "engine/write_terms.hpp"
 #include "operations/failover/promotion.hpp"
 #include "recovery/assessment.hpp"

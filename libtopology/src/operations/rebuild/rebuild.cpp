@@ -221,11 +221,11 @@ class Rebuild {
       report.message = format("RebuildProcesses would copy {} to {}{}", donor_.key(), server_.key(), losses);
     } else if (done) {
       done = co_await replace_data();
-      report.message = format(is_dry_run()                   ? "{} would be rebuilt from {} and replicate from {}"
-                              : donor_.key() == new_source() ? operation_.row->done
-                                                             : "{} was rebuilt from {} and replicates from {}",
-                              server_.key(), donor_.key(), new_source()) +
-                       losses;
+      const bool is_from_source = !is_dry_run() && donor_.key() == new_source();
+      report.message =
+          format("{} {} from {} and {} from {}{}", server_.key(), is_dry_run() ? "would be rebuilt" : "was rebuilt",
+                 donor_.key(), is_dry_run() ? "replicate" : "replicates",
+                 is_from_source ? "it" : new_source().to_string(), losses);
     }
     co_return done;
   }

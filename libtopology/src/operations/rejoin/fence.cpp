@@ -162,8 +162,8 @@ EndedMaster ended_master(const ServerState& state, SystemTime at) {
   return {at, logged_by(state)};
 }
 
-asio::awaitable<Result<FenceReport>> detail::fence(mysql::ServerControl& control, mysql::ConnectOptions connect,
-                                                   FenceOptions options) {
+asio::awaitable<Result<FenceReport>> fence(mysql::ServerControl& control, mysql::ConnectOptions connect,
+                                           FenceOptions options) {
   const auto executor = co_await asio::this_coro::executor;
   const auto deadline = steady_clock::now() + options.statement_timeout;
   const auto before = co_await control.read_state(deadline);

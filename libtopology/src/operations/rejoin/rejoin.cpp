@@ -321,9 +321,9 @@ Done rejoin(Operation& operation, Server& old_master) {
   auto& report = operation.report;
   report.successor = new_master.key();
   if (operation.row->variant == Variant::on && (!old_master.state.read_only || !old_master.state.channels.empty())) {
-    co_return refusal(old_master.state.read_only ? "{} has a source; use relocate"
-                                                 : "{} is writable, so it may be a master; use set-read-only first",
-                      old_master.key());
+    co_return refusal("{} {}", old_master.key(),
+                      old_master.state.read_only ? "has a source; use relocate"
+                                                 : "is writable, so it may be a master; use set-read-only first");
   }
   std::optional<BinlogCoordinates> start;
   auto done = co_await compare(operation, old_master, new_master, start);

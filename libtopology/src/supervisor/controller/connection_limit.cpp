@@ -2,7 +2,7 @@
 #include "supervisor/controller/connection_limit.hpp"
 
 #include "control/control_statements.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "supervisor/state/lease.hpp"
 #include "supervisor/state/record_keeper.hpp"
 

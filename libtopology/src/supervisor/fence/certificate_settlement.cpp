@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "recovery/transactions.hpp"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/failure_scope.hpp"
 #include "policy/read_only_masters.hpp"
 #include "supervisor/fence/fence_list.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/members.hpp"

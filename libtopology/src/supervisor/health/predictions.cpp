@@ -3,7 +3,7 @@
 
 #include <boost/container_hash/hash.hpp>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/time_slice.hpp"
 #include "engine/run_all.hpp"
 #include "policy/recovered_kind.hpp"

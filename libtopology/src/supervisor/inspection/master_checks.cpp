@@ -5,7 +5,7 @@
 
 #include "control/control_statements.hpp"
 #include "core/error_numbers.hpp"
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/outside_channels.hpp"
 #include "core/server_start.hpp"
 #include "engine/restart_checks.hpp"

@@ -115,8 +115,8 @@ class ServerUndrain {
                          : format("{} is catching up, {} s behind", key_, channel->behind_source.value_or(0s).count());
   }
 
-  Done operate(std::string_view step, std::string_view operation) {
-    return run_.operate(format(step, key_), {operation, key_});
+  Done operate(std::format_string<const InstanceKey&> step, std::string_view operation) {
+    return run_.operate(format(step, std::as_const(key_)), {operation, key_});
   }
 
   // The supervisor moves a lost replica only while its applier runs.

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "net/tasks.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/contenders.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/planning.hpp"

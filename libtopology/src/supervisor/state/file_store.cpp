@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/stored_json.hpp"
 #include "supervisor/state/memory_store.hpp"
 #include "topology/supervisor/store.hpp"

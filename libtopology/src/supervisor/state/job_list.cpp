@@ -2,7 +2,7 @@
 // operation that has something to undo.
 #include "supervisor/state/job_list.hpp"
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "supervisor/state/planned_job.hpp"
 

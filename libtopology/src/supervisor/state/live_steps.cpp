@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "policy/step_remarks.hpp"
 #include "topology/supervisor/readiness.hpp"
 

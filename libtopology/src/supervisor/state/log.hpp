@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "core/format.hpp"
+#include "core/message_text.hpp"
 #include "topology/supervisor/log.hpp"
 
 namespace topology::supervisor {
@@ -19,15 +19,15 @@ class Log {
     }
   }
   template <class... Values>
-  void info(const LogFields& fields, std::string_view pattern, const Values&... values) const {
+  void info(const LogFields& fields, std::format_string<const Values&...> pattern, const Values&... values) const {
     write(LogLevel::info, fields, format(pattern, values...));
   }
   template <class... Values>
-  void warning(const LogFields& fields, std::string_view pattern, const Values&... values) const {
+  void warning(const LogFields& fields, std::format_string<const Values&...> pattern, const Values&... values) const {
     write(LogLevel::warning, fields, format(pattern, values...));
   }
   template <class... Values>
-  void error(const LogFields& fields, std::string_view pattern, const Values&... values) const {
+  void error(const LogFields& fields, std::format_string<const Values&...> pattern, const Values&... values) const {
     write(LogLevel::error, fields, format(pattern, values...));
   }
 
