@@ -3,6 +3,7 @@
 
 #include "bytes.hpp"
 #include "consensus/snapshot_store.hpp"
+#include "net/try.hpp"
 
 namespace consensus {
 namespace {
@@ -32,9 +33,8 @@ Result<SnapshotManifest> decode_manifest(std::string_view bytes) {
   SnapshotManifest manifest;
   manifest.meta.position = in.position();
   manifest.meta.configuration_index = Index(in.number());
-  Result<Configuration> configuration = decode_configuration(in.text());
-  if (!configuration) return configuration.error();
-  manifest.meta.configuration = std::move(*configuration);
+  TRY_ASSIGN(auto configuration, decode_configuration(in.text()));
+  manifest.meta.configuration = std::move(configuration);
   manifest.id = in.text();
   manifest.size = in.number();
   const std::uint64_t chunk_size = in.number();

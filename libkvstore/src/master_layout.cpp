@@ -3,6 +3,7 @@
 
 #include "epochs.hpp"
 #include "folder.hpp"
+#include "net/try.hpp"
 
 namespace kvstore {
 namespace {
@@ -41,7 +42,7 @@ Result<void> check_master(std::string_view prefix, const ClusterMaster& master) 
     return make_error(Errc::invalid_argument, "master of " + master.alias + " has no host name or no port");
   }
   for (const KeyValue& pair : master_pairs(prefix, master)) {
-    if (auto valid = check_key(pair.key); !valid) return valid;
+    TRY(check_key(pair.key));
   }
   return {};
 }

@@ -167,8 +167,7 @@ awaitable<PublishReport> MasterPublisher::State::publish(Stores targets, Publish
   const boost::asio::any_io_executor caller = co_await boost::asio::this_coro::executor;
   const auto strand = boost::asio::make_strand(caller);
   auto everything = publish_to_all(targets, work, tickets, epochs, options);
-  auto report = co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
-  co_return report;
+  co_return co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
 }
 
 awaitable<std::vector<StoreState>> MasterPublisher::State::look(PublishWork work) {
@@ -177,8 +176,7 @@ awaitable<std::vector<StoreState>> MasterPublisher::State::look(PublishWork work
   const boost::asio::any_io_executor caller = co_await boost::asio::this_coro::executor;
   const auto strand = boost::asio::make_strand(caller);
   auto everything = look_at_all(targets, work, tickets, epochs, options);
-  auto states = co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
-  co_return states;
+  co_return co_await boost::asio::co_spawn(strand, std::move(everything), boost::asio::use_awaitable);
 }
 
 std::size_t PublishReport::count(PublishOutcome outcome) const noexcept {

@@ -2,6 +2,7 @@
 #include "kvstore/memory_store.hpp"
 
 #include "folder.hpp"
+#include "net/try.hpp"
 #include "waiting_list.hpp"
 
 namespace kvstore {
@@ -42,7 +43,7 @@ Result<void> MemoryStoreOperations::check_versions(const Transaction& transactio
 
 Result<void> MemoryStoreOperations::apply(const Transaction& transaction) {
   const std::scoped_lock lock(mutex_);
-  if (auto checked = check_versions(transaction); !checked) return checked;
+  TRY(check_versions(transaction));
   ++last_version_;
   for (const Operation& operation : transaction) {
     if (const auto* write = std::get_if<Put>(&operation)) {
@@ -56,8 +57,8 @@ Result<void> MemoryStoreOperations::apply(const Transaction& transaction) {
 }
 
 awaitable<Result<Entry>> MemoryStoreOperations::get(std::string key, Deadline deadline) {
-  if (auto valid = check_key(key); !valid) co_return valid.error();
-  if (auto in_time = before_deadline(deadline); !in_time) co_return in_time.error();
+  CO_TRY(check_key(key));
+  CO_TRY(before_deadline(deadline));
   const std::scoped_lock lock(mutex_);
   const auto found = entries_.find(key);
   if (found == entries_.end()) co_return make_error(Errc::not_found, name_ + ": " + key);
@@ -67,7 +68,7 @@ awaitable<Result<Entry>> MemoryStoreOperations::get(std::string key, Deadline de
 awaitable<Result<std::vector<Entry>>> MemoryStoreOperations::list(std::string folder, Deadline deadline) {
   const std::string_view path = without_trailing_slashes(folder);
   if (auto valid = check_key(path); !valid && !folder.empty()) co_return valid.error();
-  if (auto in_time = before_deadline(deadline); !in_time) co_return in_time.error();
+  CO_TRY(before_deadline(deadline));
   std::vector<Entry> entries;
   const std::scoped_lock lock(mutex_);
   for (auto at = entries_.lower_bound(path); at != entries_.end() && at->first.starts_with(path); ++at) {
@@ -86,14 +87,14 @@ awaitable<Result<void>> MemoryStoreOperations::remove(Delete removal, Deadline d
 }
 
 awaitable<Result<void>> MemoryStoreOperations::transact(Transaction transaction, Deadline deadline) {
-  if (auto valid = check_transaction(transaction, max_operations()); !valid) co_return valid;
-  if (auto in_time = before_deadline(deadline); !in_time) co_return in_time;
+  CO_TRY(check_transaction(transaction, max_operations()));
+  CO_TRY(before_deadline(deadline));
   co_return apply(transaction);
 }
 
 // One revision for the whole store: a change elsewhere wakes too.
 awaitable<Result<Revision>> MemoryStoreOperations::watch(std::string, Revision seen, Deadline deadline) {
-  if (auto in_time = before_deadline(deadline); !in_time) co_return in_time.error();
+  CO_TRY(before_deadline(deadline));
   std::function<bool()> has_changed = [this, seen] {
     const std::scoped_lock lock(mutex_);
     return Revision{last_version_ + 1} != seen;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "net/tasks.hpp"
+#include "net/try.hpp"
 #include "publication_history.hpp"
 #include "report_queries.hpp"
 
@@ -211,16 +212,13 @@ asio::awaitable<void> Reconciler::Impl::check_store() {
 asio::awaitable<Result<void>> Reconciler::Impl::check_routing() {
   const auto store = store_;
   const auto deadline = steady_clock::now() + store_check_timeout;
-  auto found = co_await store->check_routing(deadline);
-  if (!found) {
-    co_return found.error();
-  }
-  for (const auto& [key, error] : *found) {
+  CO_TRY_ASSIGN(auto found, co_await store->check_routing(deadline));
+  for (const auto& [key, error] : found) {
     if (!routing_errors_.contains(key)) {
       log(Severity::warning, error);
     }
   }
-  routing_errors_ = std::move(*found);
+  routing_errors_ = std::move(found);
   co_return Result<void>();
 }
 
@@ -232,8 +230,7 @@ asio::awaitable<bool> Reconciler::Impl::may_write() {
   if (!may_write_) {
     co_return true;
   }
-  const bool is_allowed = co_await may_write_();
-  co_return is_allowed;
+  co_return co_await may_write_();
 }
 
 void Reconciler::Impl::compare_soon() {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/tasks.hpp"
+#include "net/try.hpp"
 
 namespace kvstore {
 
@@ -38,9 +39,8 @@ awaitable<Result<std::vector<Entry>>> StorePublication::read(const PublishTarget
   if (!entries || work_.epoch_folder.empty() || store_->keeps_flags()) co_return entries;
   if (target == nullptr && work_.folder.empty()) co_return entries;  // the root includes the epochs
   std::string epoch_folder = target != nullptr ? target->epoch_key : work_.epoch_folder;
-  auto epochs = co_await store_->list(std::move(epoch_folder), deadline_);
-  if (!epochs) co_return epochs;
-  const auto middle = entries->insert(entries->end(), epochs->begin(), epochs->end());
+  CO_TRY_ASSIGN(auto epochs, co_await store_->list(std::move(epoch_folder), deadline_));
+  const auto middle = entries->insert(entries->end(), epochs.begin(), epochs.end());
   std::ranges::inplace_merge(*entries, middle, {}, &Entry::key);
   co_return entries;
 }
@@ -129,8 +129,7 @@ awaitable<void> StorePublication::publish_next_ones() {
     next_ = std::min(first + together, pending_.size());
     const std::span<const std::size_t> indices(pending_.data() + first, next_ - first);
     if (indices.size() > 1) {
-      const bool are_published = co_await publish_together(indices);
-      if (are_published) continue;
+      if (co_await publish_together(indices)) continue;
     }
     for (const std::size_t index : indices) {
       auto report = co_await publish_one(index);
@@ -152,15 +151,13 @@ awaitable<bool> StorePublication::publish_together(std::span<const std::size_t> 
   }
   if (all.size() > store_->max_operations()) co_return false;
   if (options_.may_write) {
-    const bool may_write = co_await options_.may_write();
-    if (!may_write) co_return false;
+    if (!co_await options_.may_write()) co_return false;
   }
   const bool is_current = std::ranges::all_of(indices, [&](std::size_t index) {
     return tickets_.is_current(store_->name(), work_.targets[index].alias, work_.ticket);
   });
   if (!is_current) co_return false;
-  const auto written = co_await store_->transact(std::move(all), deadline_);
-  if (!written) co_return false;
+  if (!co_await store_->transact(std::move(all), deadline_)) co_return false;
   for (std::size_t i = 0; i < indices.size(); ++i) {
     report_.clusters[indices[i]].outcome = outcomes[i];
     epochs_.record(store_->name(), work_.targets[indices[i]].alias, epochs[i]);
@@ -188,8 +185,8 @@ awaitable<ClusterReport> StorePublication::publish_one(std::size_t index) {
       co_return ClusterReport{target.alias, PublishOutcome::failed, kept, next.kept_value};
     }
     if (options_.may_write) {
-      const bool may_write = co_await options_.may_write();
-      if (!may_write) co_return ClusterReport{target.alias, PublishOutcome::forbidden, std::nullopt};
+      if (!co_await options_.may_write())
+        co_return ClusterReport{target.alias, PublishOutcome::forbidden, std::nullopt};
     }
     if (next.is_outdated || !tickets_.is_current(store_->name(), target.alias, work_.ticket)) {
       co_return ClusterReport{target.alias, PublishOutcome::superseded, std::nullopt};

@@ -4,6 +4,8 @@
 #include <boost/locale/utf.hpp>
 #include <unordered_set>
 
+#include "net/try.hpp"
+
 namespace kvstore {
 namespace {
 
@@ -74,7 +76,7 @@ Result<void> check_transaction(const Transaction& transaction, std::size_t max_o
   }
   std::unordered_set<std::string_view> seen;
   for (const Operation& operation : transaction) {
-    if (auto valid = check_operation(operation); !valid) return valid;
+    TRY(check_operation(operation));
     if (!seen.insert(key_of(operation)).second) {
       return make_error(Errc::invalid_argument, shown(key_of(operation)) + ": twice in one transaction");
     }

@@ -142,8 +142,7 @@ asio::awaitable<Connected> connect(HostPort where, Deadline deadline, IfNameIsGo
   const bool is_gone = resolved.look_up_error == asio::error::host_not_found;
   if (is_gone && if_gone == IfNameIsGone::fail) resolved.error = resolved.look_up_error;
   if (resolved.error) co_return Connected{.error = resolved.error, .stage = ConnectStage::resolving};
-  auto connected = co_await race(std::move(resolved.endpoints), deadline);
-  co_return connected;
+  co_return co_await race(std::move(resolved.endpoints), deadline);
 }
 
 void watch_for_vanished_host(tcp::socket& socket, milliseconds silence) {

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "net/try.hpp"
+
 namespace orchestrator::net {
 namespace {
 
@@ -65,9 +67,8 @@ std::string HostPort::text() const {
 
 boost::system::result<HostPort, AddressError> parse_host_port(std::string_view text, const HostPortRules& rules) {
   const bool for_listening = rules.use == HostPortRules::Use::listen;
-  const auto parts = split(text);
-  if (!parts) return parts.error();
-  const auto [host, port] = *parts;
+  TRY_ASSIGN(const auto parts, split(text));
+  const auto [host, port] = parts;
   const bool is_literal = host.contains(':');
   if (host.empty() && !for_listening) return AddressError{"it has no host"};
   if (!is_literal && !is_name(host)) return AddressError{quoted(host) + " is not the name of a host"};

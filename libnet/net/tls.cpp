@@ -9,6 +9,8 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/error.hpp>
 
+#include "net/try.hpp"
+
 namespace orchestrator::net {
 namespace {
 
@@ -95,8 +97,8 @@ boost::system::result<std::shared_ptr<ssl::context>, TlsFileError> make_tls_cont
   auto context = std::make_shared<ssl::context>(method_of(options.role));
   SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
   context->set_verify_mode(verify_mode_of(options.check));
-  if (auto loaded = load_authorities(*context, options); !loaded) return loaded.error();
-  if (auto loaded = load_certificate(*context, options); !loaded) return loaded.error();
+  TRY(load_authorities(*context, options));
+  TRY(load_certificate(*context, options));
   return context;
 }
 

@@ -1,6 +1,8 @@
 // A connection for a snapshot or a request between two endpoints of an in-process network.
 #include "memory/conversation.hpp"
 
+#include "net/try.hpp"
+
 namespace consensus::memory {
 
 namespace asio = boost::asio;
@@ -11,8 +13,7 @@ awaitable<Result<void>> Conversation::open(wire::Purpose purpose, std::string ad
   address_ = std::move(address);
   other_ = network_->node_at(address_);
   const NodeId there = other_ ? other_->self : NodeId(address_);
-  auto gone = co_await pass(self_->self, there);
-  if (!gone) co_return gone;
+  CO_TRY(co_await pass(self_->self, there));
   if (!other_ || !other_->is_up()) co_return make_error(Errc::connection_failed, address_ + ": nobody is there");
   wire::Hello hello;
   hello.purpose = purpose;
@@ -21,8 +22,7 @@ awaitable<Result<void>> Conversation::open(wire::Purpose purpose, std::string ad
   hello.address = self_->options.address;
   hello.to = std::move(member);
   const auto welcome = wire::answer(hello, other_->options.group, other_->self);
-  auto come = co_await come_back();
-  if (!come) co_return come;
+  CO_TRY(co_await come_back());
   if (!welcome) co_return welcome.error();
   co_return Result<void>();
 }
@@ -40,14 +40,12 @@ awaitable<Result<void>> Conversation::come_back() {
 awaitable<Result<void>> Conversation::pause(Duration duration) {
   const auto awaited = std::make_shared<Awaited<void>>();
   const Alarm alarm(network_, duration, [&awaited] { awaited->set({}); });
-  auto waited = co_await wait_for<void>(*self_, awaited);
-  co_return waited;
+  co_return co_await wait_for<void>(*self_, awaited);
 }
 
 awaitable<Result<void>> Conversation::pass(NodeId from, NodeId to) {
   const Passage passage = network_->step(from, to);
-  auto paused = co_await pause(passage.delay);
-  if (!paused) co_return paused;
+  CO_TRY(co_await pause(passage.delay));
   if (!passage.arrives) co_return broken();
   co_return Result<void>();
 }

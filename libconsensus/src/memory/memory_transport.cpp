@@ -6,6 +6,7 @@
 #include "async/token_bucket.hpp"
 #include "memory/conversation.hpp"
 #include "memory/network.hpp"
+#include "net/try.hpp"
 #include "wire/message_codec.hpp"
 
 namespace consensus {
@@ -29,11 +30,10 @@ Result<T> through_codec(Result<T> result) {
 awaitable<Result<std::uint32_t>> begin_receiving(std::shared_ptr<Endpoint> there, NodeId from,
                                                  SnapshotManifest manifest, std::uint64_t number) {
   if (!there->is_up()) co_return make_error(Errc::stopped, there->self.name());
-  auto receiver = co_await there->handler->on_snapshot(from, std::move(manifest));
-  if (!receiver) co_return receiver.error();
+  CO_TRY_ASSIGN(auto receiver, co_await there->handler->on_snapshot(from, std::move(manifest)));
   if (!there->is_up()) co_return make_error(Errc::stopped, there->self.name());
-  const std::uint32_t next = (*receiver)->next_chunk();
-  if (there->newest_snapshot == number) there->receiver = std::move(*receiver);
+  const std::uint32_t next = receiver->next_chunk();
+  if (there->newest_snapshot == number) there->receiver = std::move(receiver);
   co_return next;
 }
 
@@ -49,8 +49,7 @@ awaitable<Result<void>> put_chunk(std::shared_ptr<Endpoint> there, std::uint32_t
 awaitable<Result<void>> end_receiving(std::shared_ptr<Endpoint> there, Message message) {
   std::shared_ptr<SnapshotReceiver> received = std::exchange(there->receiver, nullptr);
   if (!received || !there->is_up()) co_return make_error(Errc::connection_failed, "the snapshot was broken off");
-  auto completed = co_await there->handler->on_snapshot_complete(std::move(received), std::move(message));
-  co_return completed;
+  co_return co_await there->handler->on_snapshot_complete(std::move(received), std::move(message));
 }
 
 class SnapshotSender {
@@ -72,34 +71,27 @@ class SnapshotSender {
   }
 
   awaitable<Result<void>> run(std::string address, Message message) {
-    auto opened = co_await conversation_.open(wire::Purpose::snapshot, std::move(address), message.to);
-    if (!opened) co_return opened;
-    auto offered = co_await offer();
-    if (!offered) co_return offered;
+    CO_TRY(co_await conversation_.open(wire::Purpose::snapshot, std::move(address), message.to));
+    CO_TRY(co_await offer());
     const auto chunks = static_cast<std::uint32_t>(reader_->manifest().chunk_checksums.size());
     for (std::uint32_t number = next_; number < chunks; ++number) {
-      auto sent = co_await send_chunk(number);
-      if (!sent) co_return sent;
+      CO_TRY(co_await send_chunk(number));
     }
-    auto completed = co_await complete(std::move(message));
-    co_return completed;
+    co_return co_await complete(std::move(message));
   }
 
  private:
   awaitable<Result<void>> offer() {
-    auto gone = co_await conversation_.go_there();
-    if (!gone) co_return gone;
-    auto manifest = decode_manifest(encode(reader_->manifest()));
-    if (!manifest) co_return manifest.error();
+    CO_TRY(co_await conversation_.go_there());
+    CO_TRY_ASSIGN(auto manifest, decode_manifest(encode(reader_->manifest())));
     Endpoint& there = conversation_.other();
     number_ = ++there.newest_snapshot;
     there.receiver.reset();
-    auto receiving = begin_receiving(there.shared_from_this(), self_->self, std::move(*manifest), number_);
+    auto receiving = begin_receiving(there.shared_from_this(), self_->self, std::move(manifest), number_);
     auto next = co_await conversation_.let_do(std::move(receiving));
     if (!next) co_return through_codec(std::move(next)).error();
     next_ = *next;
-    auto come = co_await conversation_.come_back();
-    co_return come;
+    co_return co_await conversation_.come_back();
   }
 
   awaitable<Result<void>> send_chunk(std::uint32_t number) {
@@ -108,8 +100,7 @@ class SnapshotSender {
     co_await self_->runtime.run(Lane::snapshot, std::move(read));
     if (!*chunk) co_return chunk->error();
     const std::size_t size = (*chunk)->size();
-    auto gone = co_await conversation_.go_there();
-    if (!gone) co_return gone;
+    CO_TRY(co_await conversation_.go_there());
     const auto there = conversation_.other().shared_from_this();
     if (!is_newest()) co_return make_error(Errc::connection_failed, "replaced by a newer snapshot");
     auto work = conversation_.let_do(put_chunk(there, number, std::move(**chunk)));
@@ -119,22 +110,18 @@ class SnapshotSender {
     const TimePoint due = bucket_.spend(size, now);
     if (due <= now) co_return Result<void>();
     auto pausing = conversation_.pause(due - now);
-    auto paused = co_await std::move(pausing);
-    co_return paused;
+    co_return co_await std::move(pausing);
   }
 
   awaitable<Result<void>> complete(Message message) {
-    auto gone = co_await conversation_.go_there();
-    if (!gone) co_return gone;
+    CO_TRY(co_await conversation_.go_there());
     const std::string bytes = wire::encode(message, wire::FrameKind::complete).joined();
-    auto arrived = wire::decode_message(std::string_view(bytes).substr(wire::frame_head_size), nullptr);
-    if (!arrived) co_return arrived.error();
+    CO_TRY_ASSIGN(auto arrived, wire::decode_message(std::string_view(bytes).substr(wire::frame_head_size), nullptr));
     if (!is_newest()) co_return make_error(Errc::connection_failed, "replaced by a newer snapshot");
     const auto there = conversation_.other().shared_from_this();
-    auto work = conversation_.let_do(end_receiving(there, std::move(*arrived)));
+    auto work = conversation_.let_do(end_receiving(there, std::move(arrived)));
     auto installed = co_await std::move(work);
-    auto come = co_await conversation_.come_back();
-    if (!come) co_return come;
+    CO_TRY(co_await conversation_.come_back());
     co_return through_codec(std::move(installed));
   }
 
@@ -156,8 +143,7 @@ struct Exchange : Awaited<std::string> {
 awaitable<Result<std::string>> converse(Conversation& conversation, NodeId self, Exchange& exchange,
                                         std::string address, std::string request) {
   auto opening = conversation.open(wire::Purpose::requests, std::move(address), NodeId());
-  auto opened = co_await std::move(opening);
-  if (!opened) co_return opened.error();
+  CO_TRY(co_await std::move(opening));
   if (exchange.result) co_return make_error(Errc::timeout, "nobody waits for the answer any more");
   exchange.is_sent = true;
   auto gone = co_await conversation.go_there();
@@ -229,8 +215,7 @@ awaitable<Result<void>> MemoryTransport::send_snapshot(std::shared_ptr<SnapshotR
   const auto address = self->address_of(message.to);
   if (!address) co_return make_error(Errc::not_member, "'" + message.to.name() + "' is no peer");
   SnapshotSender sender(network_, self, std::move(reader), bytes_per_second);
-  auto sent = co_await sender.run(*address, std::move(message));
-  co_return sent;
+  co_return co_await sender.run(*address, std::move(message));
 }
 
 awaitable<Result<std::string>> MemoryTransport::request(std::string address, std::string request, Duration timeout) {

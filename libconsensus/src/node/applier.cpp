@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node/envelope.hpp"
 
 namespace consensus {
@@ -26,9 +27,8 @@ Result<Batch> make_batch(std::span<const Entry> entries, const RememberedKeys& k
   std::unordered_map<std::string, std::size_t> keys_here;
   for (const Entry& entry : entries) {
     if (entry.kind != EntryKind::command) continue;
-    Result<Envelope> envelope = open_envelope(entry.payload.view());
-    if (!envelope) return envelope.error();
-    std::string key(envelope->key);
+    TRY_ASSIGN(auto envelope, open_envelope(entry.payload.view()));
+    std::string key(envelope.key);
     if (!key.empty()) {
       if (auto found = known.find(key)) {
         batch.sources.push_back({entry.index, 0, std::move(found)});
@@ -41,7 +41,7 @@ Result<Batch> make_batch(std::span<const Entry> entries, const RememberedKeys& k
       }
     }
     batch.sources.push_back({entry.index, batch.commands.size(), std::nullopt});
-    batch.commands.push_back({entry.index, envelope->command});
+    batch.commands.push_back({entry.index, envelope.command});
     batch.keys.push_back(std::move(key));
   }
   return batch;
@@ -58,9 +58,8 @@ void Applier::start_at(LogPosition position, ConfigurationAt configuration, Reme
 Result<void> Applier::remember(std::span<const Entry> entries) {
   for (const Entry& entry : entries) {
     if (entry.kind != EntryKind::command) continue;
-    Result<Envelope> envelope = open_envelope(entry.payload.view());
-    if (!envelope) return envelope.error();
-    if (!envelope->key.empty()) keys_.remember(std::string(envelope->key), entry.index, std::nullopt);
+    TRY_ASSIGN(auto envelope, open_envelope(entry.payload.view()));
+    if (!envelope.key.empty()) keys_.remember(std::string(envelope.key), entry.index, std::nullopt);
   }
   return {};
 }
@@ -71,28 +70,25 @@ Result<std::vector<Applier::Answer>> Applier::apply(std::span<const Entry> entri
     return make_error(Errc::corrupt, "entry " + std::to_string(entries.front().index.value()) + " after " +
                                          std::to_string(position_.index.value()));
   }
-  Result<Batch> batch = make_batch(entries, keys_);
-  if (!batch) return batch.error();
-  Result<std::vector<std::string>> answers = state_machine_->apply(batch->commands, entries.back().index);
-  if (!answers) return answers.error();
-  if (answers->size() != batch->commands.size()) {
+  TRY_ASSIGN(auto batch, make_batch(entries, keys_));
+  TRY_ASSIGN(auto answers, state_machine_->apply(batch.commands, entries.back().index));
+  if (answers.size() != batch.commands.size()) {
     return make_error(Errc::state_machine_failed, "as many answers as commands are needed");
   }
   std::vector<Answer> result;
-  result.reserve(batch->sources.size());
-  for (Batch::Source& source : batch->sources) {
-    result.push_back({source.index, source.remembered ? source.remembered->answer : (*answers)[source.command]});
+  result.reserve(batch.sources.size());
+  for (Batch::Source& source : batch.sources) {
+    result.push_back({source.index, source.remembered ? source.remembered->answer : (answers)[source.command]});
   }
-  for (std::size_t i = 0; i < batch->commands.size(); ++i) {
-    if (batch->keys[i].empty()) continue;
-    keys_.remember(std::move(batch->keys[i]), batch->commands[i].index, std::move((*answers)[i]));
+  for (std::size_t i = 0; i < batch.commands.size(); ++i) {
+    if (batch.keys[i].empty()) continue;
+    keys_.remember(std::move(batch.keys[i]), batch.commands[i].index, std::move((answers)[i]));
   }
   position_ = entries.back().position();
   for (const Entry& entry : entries) {
     if (entry.kind != EntryKind::configuration) continue;
-    Result<Configuration> configuration = decode_configuration(entry.payload.view());
-    if (!configuration) return configuration.error();
-    configuration_ = {entry.index, std::move(*configuration)};
+    TRY_ASSIGN(auto configuration, decode_configuration(entry.payload.view()));
+    configuration_ = {entry.index, std::move(configuration)};
   }
   return result;
 }

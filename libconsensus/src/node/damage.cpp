@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node/envelope.hpp"
 
 namespace consensus {
@@ -31,19 +32,15 @@ ConfigurationAt newest_configuration(const BootState& boot) {
 
 // Of the state machine as it is.
 Result<SnapshotManifest> make_snapshot(NodePorts& ports, const SnapshotMeta& meta, const RememberedKeys& keys) {
-  Result<std::unique_ptr<SnapshotSource>> source = ports.state_machine.take_snapshot();
-  if (!source) return source.error();
-  Result<std::unique_ptr<SnapshotWriter>> writer = ports.snapshots.create(meta);
-  if (!writer) return writer.error();
+  TRY_ASSIGN(auto source, ports.state_machine.take_snapshot());
+  TRY_ASSIGN(auto writer, ports.snapshots.create(meta));
   std::string piece = make_snapshot_header(keys.to_bytes());
   while (!piece.empty()) {
-    const Result<void> written = (*writer)->write(piece);
-    if (!written) return written.error();
-    Result<std::string> next = (*source)->read();
-    if (!next) return next.error();
-    piece = std::move(*next);
+    TRY(writer->write(piece));
+    TRY_ASSIGN(auto next, source->read());
+    piece = std::move(next);
   }
-  return (*writer)->publish();
+  return writer->publish();
 }
 
 // The log as it is after the write.
@@ -112,14 +109,12 @@ Result<std::string> accept_damage(NodePorts& ports, BootState& boot, const Remem
     const ConfigurationAt configuration = newest_configuration(boot);
     const LogPosition position{.index = boot.applied, .term = write.hard_state->term, .chain = boot.log.last.chain};
     const SnapshotMeta meta{position, configuration.configuration, configuration.index};
-    Result<SnapshotManifest> made = make_snapshot(ports, meta, keys);
-    if (!made) return made.error();
-    id = made->id;
+    TRY_ASSIGN(auto made, make_snapshot(ports, meta, keys));
+    id = made.id;
     write.install = meta;
     boot.snapshot = meta;
   }
-  const Result<void> written = ports.log.write(write);
-  if (!written) return written.error();
+  TRY(ports.log.write(write));
   apply_to(boot.log, write);
   return id;
 }

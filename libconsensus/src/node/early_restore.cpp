@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus {
 namespace {
 
@@ -32,25 +34,21 @@ void EarlyRestore::end() {
 
 Result<bool> EarlyRestore::take_some(StateMachine& state_machine) {
   if (!restoring_) {
-    Result<Restoring> begun = Restoring::begin(state_machine, meta_);
-    if (!begun) return begun.error();
-    restoring_.emplace(std::move(*begun));
+    TRY_ASSIGN(auto begun, Restoring::begin(state_machine, meta_));
+    restoring_.emplace(std::move(begun));
   }
   for (int i = 0; i < pieces_at_once; ++i) {
-    Result<std::string> piece = follower_->read();
-    if (!piece) return piece.error();
-    if (piece->empty()) return i > 0;
-    const Result<void> taken = restoring_->take(std::move(*piece));
-    if (!taken) return taken.error();
+    TRY_ASSIGN(auto piece, follower_->read());
+    if (piece.empty()) return i > 0;
+    TRY(restoring_->take(std::move(piece)));
   }
   return true;
 }
 
 Result<void> EarlyRestore::finish(StateMachine& state_machine, Applier& applier) {
   for (bool more = true; more;) {
-    const Result<bool> taken = take_some(state_machine);
-    if (!taken) return taken.error();
-    more = *taken;
+    TRY_ASSIGN(const auto taken, take_some(state_machine));
+    more = taken;
   }
   if (!follower_->has_read_all()) return make_error(Errc::storage_failed, "a published snapshot has missing chunks");
   return restoring_->finish(applier);

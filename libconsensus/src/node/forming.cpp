@@ -26,12 +26,10 @@ boost::asio::awaitable<Result<void>> Node::Running::form(std::vector<std::string
     Census census = co_await count(nodes);
     if (!active()) break;
     if (!census.members.empty()) {
-      Result<void> joined = co_await join(std::move(census.members), options);
-      co_return joined;
+      co_return co_await join(std::move(census.members), options);
     }
     if (nodes.front() == options_.address && census.forming == nodes.size()) {
-      Result<void> founded = co_await bootstrap();
-      co_return founded;
+      co_return co_await bootstrap();
     }
     if (now() >= options.deadline) {
       std::string waits = std::to_string(census.forming) + " of " + std::to_string(nodes.size()) +
@@ -43,8 +41,7 @@ boost::asio::awaitable<Result<void>> Node::Running::form(std::vector<std::string
     co_await ports_.runtime.sleep_until(next);
   }
   // Whoever is let in by a group, but not yet as a voter, still wants to be one.
-  Result<void> joined = co_await join(std::move(nodes), options);
-  co_return joined;
+  co_return co_await join(std::move(nodes), options);
 }
 
 boost::asio::awaitable<Node::Running::Census> Node::Running::count(std::vector<std::string> nodes) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node/running.hpp"
 
 namespace consensus {
@@ -37,12 +38,11 @@ boost::asio::awaitable<Result<void>> Node::Running::join(std::vector<std::string
     NodeRequest request{.body = JoinRequest{itself()}};
     Result<std::string> answer = co_await ask_group(addresses, std::move(request), options.deadline);
     if (answer) {
-      Result<std::vector<Member>> members = decode_members(*answer);
-      if (!members) co_return members.error();
+      CO_TRY_ASSIGN(auto members, decode_members(*answer));
       // Until the log says so itself: a blank node must be able to answer those who send it.
-      std::erase_if(*members, [this](const Member& member) { return member.id == id_; });
-      if (blank_ && active()) ports_.transport.set_peers(*members);
-      for (const Member& member : *members) addresses.push_back(member.address);
+      std::erase_if(members, [this](const Member& member) { return member.id == id_; });
+      if (blank_ && active()) ports_.transport.set_peers(members);
+      for (const Member& member : members) addresses.push_back(member.address);
       if (options.as == JoinAs::voter) {
         NodeRequest promotion{.body = PromoteRequest{id_}};
         answer = co_await ask_group(std::move(addresses), std::move(promotion), options.deadline);
@@ -152,8 +152,7 @@ bool Node::Running::has_moved() const {
 boost::asio::awaitable<Result<void>> Node::Running::remove(std::string name, TimePoint deadline) {
   if (auto refused = refusal()) co_return std::move(*refused);
   NodeRequest request{.body = RemoveRequest{std::move(name)}};
-  const Result<std::string> answered = co_await ask_leader(std::move(request), deadline);
-  if (!answered) co_return answered.error();
+  CO_TRY(co_await ask_leader(std::move(request), deadline));
   co_return Result<void>();
 }
 
@@ -161,21 +160,18 @@ boost::asio::awaitable<Result<void>> Node::Running::remove(std::string name, Tim
 
 boost::asio::awaitable<Result<std::string>> Node::Running::on_request(NodeId, std::string request) {
   if (!active()) co_return make_error(Errc::stopped, options_.name);
-  Result<NodeRequest> decoded = decode_request(request);
-  if (!decoded) co_return decoded.error();
-  if (std::holds_alternative<MembershipQuestion>(decoded->body)) {
+  CO_TRY_ASSIGN(auto decoded, decode_request(request));
+  if (std::holds_alternative<MembershipQuestion>(decoded.body)) {
     co_return encode_membership(!blank_ ? Membership::member : is_forming_ ? Membership::forming : Membership::joining);
   }
   if (core_->role() == Role::leader) {
-    Result<std::string> answered = co_await answer(std::move(*decoded));
-    co_return answered;
+    co_return co_await answer(std::move(decoded));
   }
   // Without this member there may be no leader to tell: the next candidate must find it.
   // Also where the configuration has it: it may have moved back.
-  const auto* moved = std::get_if<MoveRequest>(&decoded->body);
+  const auto* moved = std::get_if<MoveRequest>(&decoded.body);
   if (moved != nullptr && core_->configuration().contains(moved->member.id)) expect(moved->member);
-  Result<std::string> passed = co_await pass_on(std::move(*decoded));
-  co_return passed;
+  co_return co_await pass_on(std::move(decoded));
 }
 
 boost::asio::awaitable<Result<std::string>> Node::Running::pass_on(NodeRequest request) {
@@ -184,8 +180,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::pass_on(NodeRequest r
     co_return make_error(Errc::not_leader, options_.name + (leader ? "; the leader is " + leader->address : ""));
   }
   request.passed_on = true;
-  Result<std::string> answered = co_await ask_node(leader->address, request);
-  co_return answered;
+  co_return co_await ask_node(leader->address, request);
 }
 
 boost::asio::awaitable<Result<std::string>> Node::Running::answer(NodeRequest request) {
@@ -246,8 +241,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::admit(Member member, 
 // Whoever was removed stays outside, wherever it is.
 boost::asio::awaitable<Result<std::string>> Node::Running::move(Member member, TimePoint deadline) {
   if (!core_->configuration().contains(member.id)) co_return make_error(Errc::not_member, member.id.name());
-  Result<std::string> moved = co_await admit(std::move(member), deadline);
-  co_return moved;
+  co_return co_await admit(std::move(member), deadline);
 }
 
 void Node::Running::expect(Member newcomer) {
@@ -277,8 +271,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::promote(NodeId id, Ti
     const OneShot<Result<Index>> done(ports_.runtime.executor());
     catching_up_.push_back({id, status.last.index, deadline, done});
     check_catching_up();
-    Result<Index> reached = co_await done.wait();
-    if (!reached) co_return reached.error();
+    CO_TRY(co_await done.wait());
     if (now() - begun < options_.core.election_timeout) break;
   }
   if (!active()) co_return make_error(Errc::stopped, options_.name);
@@ -288,8 +281,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::promote(NodeId id, Ti
     if (member.id == id) wanted.changes.push_back({MemberAction::add_voter, member});
   }
   if (wanted.changes.empty()) co_return make_error(Errc::not_member, id.name());
-  Result<Index> changed = co_await change(std::move(wanted), deadline);
-  if (!changed) co_return changed.error();
+  CO_TRY(co_await change(std::move(wanted), deadline));
   co_return std::string();
 }
 
@@ -327,8 +319,7 @@ boost::asio::awaitable<Result<std::string>> Node::Running::expel(std::string nam
     if (member_name(member.id) == name) wanted.changes.push_back({MemberAction::remove, member});
   }
   if (wanted.changes.empty()) co_return make_error(Errc::not_member, name);
-  Result<Index> changed = co_await change(std::move(wanted), deadline);
-  if (!changed) co_return changed.error();
+  CO_TRY(co_await change(std::move(wanted), deadline));
   co_return std::string();
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node/envelope.hpp"
 #include "node/running.hpp"
 
@@ -61,16 +62,14 @@ boost::asio::awaitable<Result<Applied>> Node::Running::ask_core(Input input, Req
   wait_for(request, std::move(waiting));
   push(std::move(input));
   schedule_pump();
-  Result<Applied> answer = co_await done.wait();
-  co_return answer;
+  co_return co_await done.wait();
 }
 
 boost::asio::awaitable<Result<Applied>> Node::Running::propose(std::string command, ProposeOptions options) {
   for (;;) {
     if (auto refused = refusal()) co_return std::move(*refused);
     if (core_->role() != Role::leader && options.forward) {
-      const Result<void> led = co_await wait_for_leader(options.deadline);
-      if (!led) co_return led.error();
+      CO_TRY(co_await wait_for_leader(options.deadline));
       if (auto refused = refusal()) co_return std::move(*refused);
     }
     const bool here = core_->role() == Role::leader || !options.forward;
@@ -89,8 +88,7 @@ boost::asio::awaitable<Result<Applied>> Node::Running::propose_here(std::string 
   waiting.changes_state = true;
   waiting.until_applied = true;
   Input input = input::Propose{request, seal(options.idempotency_key, command)};
-  Result<Applied> applied = co_await ask_core(std::move(input), request, std::move(waiting));
-  co_return applied;
+  co_return co_await ask_core(std::move(input), request, std::move(waiting));
 }
 
 // Ends early when the node stops: whoever has called may be gone, and the node with it, once stop() has come back.
@@ -111,8 +109,7 @@ boost::asio::awaitable<Result<void>> Node::Running::wait_for_leader(TimePoint de
   wait_for(request, Waiting{done, deadline});
   until_leader_.push_back(request);
   arm_timer();
-  Result<Applied> known = co_await done.wait();
-  if (!known) co_return known.error();
+  CO_TRY(co_await done.wait());
   co_return Result<void>();
 }
 
@@ -122,11 +119,9 @@ boost::asio::awaitable<Result<Applied>> Node::Running::forward(std::string comma
   const NodeRequest request{.body = ForwardedCommand{std::move(options.idempotency_key), std::move(command)},
                             .passed_on = true,
                             .patience = patience_until(options.deadline)};
-  Result<std::string> answer = co_await ask_node(leader->address, request);
-  if (!answer) co_return answer.error();
-  Result<AppliedAnswer> decoded = decode_applied(*answer);
-  if (!decoded) co_return decoded.error();
-  Applied applied{decoded->index, std::move(decoded->answer)};
+  CO_TRY_ASSIGN(auto answer, co_await ask_node(leader->address, request));
+  CO_TRY_ASSIGN(auto decoded, decode_applied(answer));
+  Applied applied{decoded.index, std::move(decoded.answer)};
   co_return applied;
 }
 
@@ -136,9 +131,8 @@ boost::asio::awaitable<Result<Index>> Node::Running::read_barrier(ReadMode mode,
   Waiting waiting{OneShot<Result<Applied>>(ports_.runtime.executor()), deadline};
   waiting.until_applied = true;
   Input input = input::ReadBarrier{request, mode};
-  Result<Applied> applied = co_await ask_core(std::move(input), request, std::move(waiting));
-  if (!applied) co_return applied.error();
-  co_return applied->index;
+  CO_TRY_ASSIGN(auto applied, co_await ask_core(std::move(input), request, std::move(waiting)));
+  co_return applied.index;
 }
 
 boost::asio::awaitable<Result<Index>> Node::Running::change(ConfigurationChange change, TimePoint deadline) {
@@ -147,9 +141,8 @@ boost::asio::awaitable<Result<Index>> Node::Running::change(ConfigurationChange 
   Waiting waiting{OneShot<Result<Applied>>(ports_.runtime.executor()), deadline};
   waiting.changes_state = true;
   Input input = input::ChangeConfiguration{request, std::move(change)};
-  Result<Applied> applied = co_await ask_core(std::move(input), request, std::move(waiting));
-  if (!applied) co_return applied.error();
-  co_return applied->index;
+  CO_TRY_ASSIGN(auto applied, co_await ask_core(std::move(input), request, std::move(waiting)));
+  co_return applied.index;
 }
 
 boost::asio::awaitable<Result<void>> Node::Running::transfer(std::optional<NodeId> target, TimePoint deadline) {
@@ -157,8 +150,7 @@ boost::asio::awaitable<Result<void>> Node::Running::transfer(std::optional<NodeI
   const RequestId request = next_request();
   Waiting waiting{OneShot<Result<Applied>>(ports_.runtime.executor()), deadline};
   Input input = input::TransferLeadership{request, std::move(target)};
-  Result<Applied> answer = co_await ask_core(std::move(input), request, std::move(waiting));
-  if (!answer) co_return answer.error();
+  CO_TRY(co_await ask_core(std::move(input), request, std::move(waiting)));
   co_return Result<void>();
 }
 

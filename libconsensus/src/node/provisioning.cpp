@@ -96,8 +96,7 @@ boost::asio::awaitable<Result<SnapshotMeta>> Node::Running::take_snapshot() {
   if (!active()) co_return make_error(Errc::stopped, options_.name);
   const OneShot<Result<SnapshotMeta>> done(ports_.runtime.executor());
   enqueue(SnapshotItem{done});
-  Result<SnapshotMeta> taken = co_await done.wait();
-  co_return taken;
+  co_return co_await done.wait();
 }
 
 boost::asio::awaitable<void> Node::Running::provision(SnapshotOrder order) {

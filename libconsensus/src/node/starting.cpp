@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node/damage.hpp"
 #include "node/envelope.hpp"
 #include "node/running.hpp"
@@ -21,15 +22,12 @@ struct Opened {
 };
 
 Result<RememberedKeys> keys_of_snapshot(SnapshotStore& snapshots, const std::string& id) {
-  Result<std::unique_ptr<SnapshotReader>> reader = snapshots.read(id);
-  if (!reader) return reader.error();
+  TRY_ASSIGN(auto reader, snapshots.read(id));
   SnapshotHeaderReader header;
   while (!header.complete()) {
-    Result<std::string> piece = (*reader)->read();
-    if (!piece) return piece.error();
-    if (piece->empty()) return make_error(Errc::malformed, "snapshot " + id + " ends within its header");
-    Result<std::string_view> rest = header.take(*piece);
-    if (!rest) return rest.error();
+    TRY_ASSIGN(auto piece, reader->read());
+    if (piece.empty()) return make_error(Errc::malformed, "snapshot " + id + " ends within its header");
+    TRY(header.take(piece));
   }
   return RememberedKeys::from_bytes(header.keys());
 }
@@ -51,12 +49,10 @@ Result<LogPosition> walk_log(LogStore& log, const BootState& boot, Index through
   LogPosition position =
       boot.snapshot && boot.snapshot->position.index == from ? boot.snapshot->position : boot.log.base;
   for (Index next = from.next(); next <= through;) {
-    Result<std::vector<Entry>> entries = log.read(next, through, std::size_t{4} << 20U);
-    if (!entries) return entries.error();
-    Result<void> remembered = keys.remember(*entries);
-    if (!remembered) return remembered.error();
-    position = entries->back().position();
-    next = entries->back().index.next();
+    TRY_ASSIGN(auto entries, log.read(next, through, std::size_t{4} << 20U));
+    TRY(keys.remember(entries));
+    position = entries.back().position();
+    next = entries.back().index.next();
   }
   return position;
 }
@@ -70,15 +66,13 @@ struct History {
 Result<History> read_history(NodePorts& ports, const BootState& boot, const std::string& snapshot, Index through) {
   RememberedKeys known;
   if (boot.snapshot) {
-    Result<RememberedKeys> keys = keys_of_snapshot(ports.snapshots, snapshot);
-    if (!keys) return keys.error();
-    known = std::move(*keys);
+    TRY_ASSIGN(auto keys, keys_of_snapshot(ports.snapshots, snapshot));
+    known = std::move(keys);
   }
   Applier reader(ports.state_machine);
   reader.start_at({}, {}, std::move(known));
-  const Result<LogPosition> position = walk_log(ports.log, boot, through, reader);
-  if (!position) return position.error();
-  return History{*position, reader.keys()};
+  TRY_ASSIGN(const auto position, walk_log(ports.log, boot, through, reader));
+  return History{position, reader.keys()};
 }
 
 // Empty, or why this cannot be gone on with.
@@ -106,27 +100,22 @@ struct Stores {
 };
 
 Result<Stores> open_stores(NodePorts& ports) {
-  Result<StoredLog> log = ports.log.open();
-  if (!log) return log.error();
-  Result<std::optional<SnapshotManifest>> newest = ports.snapshots.open();
-  if (!newest) return newest.error();
-  Result<Index> applied = ports.state_machine.applied();
-  if (!applied) return applied.error();
-  Stores stores{.boot = {.log = std::move(*log), .snapshot = {}, .applied = *applied}, .newest_snapshot = {}};
-  if (*newest) {
-    stores.boot.snapshot = (*newest)->meta;
-    stores.newest_snapshot = (*newest)->id;
+  TRY_ASSIGN(auto log, ports.log.open());
+  TRY_ASSIGN(auto newest, ports.snapshots.open());
+  TRY_ASSIGN(auto applied, ports.state_machine.applied());
+  Stores stores{.boot = {.log = std::move(log), .snapshot = {}, .applied = applied}, .newest_snapshot = {}};
+  if (newest) {
+    stores.boot.snapshot = newest->meta;
+    stores.newest_snapshot = newest->id;
   }
   return stores;
 }
 
 Result<void> accept_damage_of(NodePorts& ports, Stores& stores) {
   const Index known = std::min(stores.boot.applied, stores.boot.log.last.index);
-  const Result<History> history = read_history(ports, stores.boot, stores.newest_snapshot, known);
-  if (!history) return history.error();
-  Result<std::string> made = accept_damage(ports, stores.boot, history->keys);
-  if (!made) return made.error();
-  if (!made->empty()) stores.newest_snapshot = std::move(*made);
+  TRY_ASSIGN(const auto history, read_history(ports, stores.boot, stores.newest_snapshot, known));
+  TRY_ASSIGN(auto made, accept_damage(ports, stores.boot, history.keys));
+  if (!made.empty()) stores.newest_snapshot = std::move(made);
   return {};
 }
 
@@ -147,25 +136,22 @@ Result<History> read_history_of(NodePorts& ports, Stores& stores, Opened& opened
 }
 
 Result<Opened> open_ports(NodePorts& ports, const NodeOptions& options) {
-  Result<Stores> stores = open_stores(ports);
-  if (!stores) return stores.error();
+  TRY_ASSIGN(auto stores, open_stores(ports));
   Opened opened;
-  BootState& boot = stores->boot;
+  BootState& boot = stores.boot;
   const NodeId id = make_node_id(options.name, ports.log.incarnation());
   opened.damage = find_damage(boot, id);
   if (opened.damage && options.accept_damage_at == opened.damage->last && can_accept(boot, *opened.damage)) {
-    const Result<void> accepted = accept_damage_of(ports, *stores);
-    if (!accepted) return accepted.error();
+    TRY(accept_damage_of(ports, stores));
     opened.damage_accepted = true;
   }
   if (std::string gap = gap_in(boot, opened.damage, id); !gap.empty()) return make_error(Errc::corrupt, std::move(gap));
   const Index snapshot = boot.snapshot ? boot.snapshot->position.index : Index(0);
   if (boot.applied >= snapshot) {  // else the core will have the snapshot restored
-    Result<History> history = read_history_of(ports, *stores, opened, id);
-    if (!history) return history.error();
-    opened.applied = history->applied;
+    TRY_ASSIGN(auto history, read_history_of(ports, stores, opened, id));
+    opened.applied = history.applied;
     opened.configuration = configuration_at(boot, boot.applied);
-    opened.keys = std::move(history->keys);
+    opened.keys = std::move(history.keys);
   }
   opened.boot = std::move(boot);
   return opened;
@@ -258,8 +244,7 @@ boost::asio::awaitable<Result<void>> Node::Running::bootstrap() {
   begin(std::move(boot));
   pump();
   // Alone it wins; then it can take commands.
-  const Result<Index> leads = co_await read_barrier(ReadMode::quorum, TimePoint::max());
-  if (!leads) co_return leads.error();
+  CO_TRY(co_await read_barrier(ReadMode::quorum, TimePoint::max()));
   co_return Result<void>();
 }
 

@@ -5,6 +5,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <utility>
 
+#include "net/try.hpp"
 #include "node_simulator/world.hpp"
 
 namespace consensus::simulator {
@@ -38,8 +39,7 @@ awaitable<Result<std::string>> read(NodeWorld& world, Process& process, Ask ask)
   const ReadMode mode = ask.request.kind == RequestKind::lease_read ? ReadMode::lease : ReadMode::quorum;
   auto reading = world.layers.read_barrier ? world.layers.read_barrier(process.node, mode, ask.deadline)
                                            : process.node.read_barrier(mode, ask.deadline);
-  const Result<Index> readable = co_await std::move(reading);
-  if (!readable) co_return readable.error();
+  CO_TRY(co_await std::move(reading));
   co_return world.subject->read(process.machine.inner(), ask.request.bytes);
 }
 

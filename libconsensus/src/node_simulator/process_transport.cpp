@@ -13,8 +13,7 @@ ProcessTransport::ProcessTransport(Runtime& runtime, MemoryNetwork& network, Mem
 
 awaitable<Result<void>> ProcessTransport::start(TransportHandler& handler, NodeId self) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto started = co_await inner_->start(handler, std::move(self));
-  co_return started;
+  co_return co_await inner_->start(handler, std::move(self));
 }
 
 void ProcessTransport::set_peers(std::span<const Member> peers) {
@@ -30,14 +29,12 @@ void ProcessTransport::send(Message message) {
 awaitable<Result<void>> ProcessTransport::send_snapshot(std::shared_ptr<SnapshotReader> reader, Message message,
                                                         std::uint64_t bytes_per_second) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto sent = co_await inner_->send_snapshot(std::move(reader), std::move(message), bytes_per_second);
-  co_return sent;
+  co_return co_await inner_->send_snapshot(std::move(reader), std::move(message), bytes_per_second);
 }
 
 awaitable<Result<std::string>> ProcessTransport::request(std::string address, std::string request, Duration timeout) {
   if (!inner_) co_return make_error(Errc::stopped, "the process has died");
-  auto answer = co_await inner_->request(std::move(address), std::move(request), timeout);
-  co_return answer;
+  co_return co_await inner_->request(std::move(address), std::move(request), timeout);
 }
 
 awaitable<void> ProcessTransport::stop() {

@@ -5,6 +5,7 @@
 
 #include "consensus/node.hpp"
 #include "consensus/simulator/random.hpp"
+#include "net/try.hpp"
 
 namespace consensus::simulator {
 namespace {
@@ -35,9 +36,8 @@ Result<std::vector<Entry>> read_all(LogStore& log, const StoredLog& stored) {
   std::vector<Entry> entries;
   while (stored.base.index.value() + entries.size() < stored.last.index.value()) {
     const Index next = entries.empty() ? stored.base.index.next() : entries.back().index.next();
-    Result<std::vector<Entry>> piece = log.read(next, stored.last.index, std::size_t{1} << 20U);
-    if (!piece) return piece.error();
-    entries.insert(entries.end(), piece->begin(), piece->end());
+    TRY_ASSIGN(auto piece, log.read(next, stored.last.index, std::size_t{1} << 20U));
+    entries.insert(entries.end(), piece.begin(), piece.end());
   }
   return entries;
 }
@@ -53,9 +53,8 @@ Result<StoredLog> RecordingLogStore::open() {
   if (!stored) return stored;
   id_ = make_node_id(name_, inner_->incarnation());
   was_damaged_ = stored->damaged;
-  const Result<std::vector<Entry>> entries = read_all(*inner_, *stored);
-  if (!entries) return entries.error();
-  if (ledger_.opened(id_, *stored, *entries, suspicion_) == NodeLedger::Verdict::rolled_back) {
+  TRY_ASSIGN(const auto entries, read_all(*inner_, *stored));
+  if (ledger_.opened(id_, *stored, entries, suspicion_) == NodeLedger::Verdict::rolled_back) {
     return make_error(Errc::corrupt, name_ + ": its disk has gone back to an earlier time");
   }
   return stored;
@@ -138,16 +137,14 @@ class RecordingMachine::Sink final : public SnapshotSink {
 
 Result<std::unique_ptr<SnapshotSource>> RecordingMachine::take_snapshot() {
   if (is_dead_) return died();
-  Result<std::unique_ptr<SnapshotSource>> source = inner_.take_snapshot();
-  if (!source) return source;
-  return std::unique_ptr<SnapshotSource>(std::make_unique<Source>(std::move(*source), ledger_, log_.id(), applied_));
+  TRY_ASSIGN(auto source, inner_.take_snapshot());
+  return std::unique_ptr<SnapshotSource>(std::make_unique<Source>(std::move(source), ledger_, log_.id(), applied_));
 }
 
 Result<std::unique_ptr<SnapshotSink>> RecordingMachine::restore_snapshot(Index index) {
   if (is_dead_) return died();
-  Result<std::unique_ptr<SnapshotSink>> sink = inner_.restore_snapshot(index);
-  if (!sink) return sink;
-  return std::unique_ptr<SnapshotSink>(std::make_unique<Sink>(std::move(*sink), *this, index));
+  TRY_ASSIGN(auto sink, inner_.restore_snapshot(index));
+  return std::unique_ptr<SnapshotSink>(std::make_unique<Sink>(std::move(sink), *this, index));
 }
 
 }  // namespace consensus::simulator

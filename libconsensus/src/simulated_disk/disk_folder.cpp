@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus::simulator {
 namespace {
 
@@ -53,8 +55,7 @@ class DiskFolder final : public Folder {
     if (!file) return make_error(Errc::storage_failed, full + ": input/output error");
     auto open = std::make_unique<File>(files_, files_.opened(file), full);
     if (opening == FileOpening::make_new && !file->seen.empty()) {
-      const Result<void> emptied = result(files_.truncate(files_.opened(file), 0), full);
-      if (!emptied) return emptied.error();
+      TRY(result(files_.truncate(files_.opened(file), 0), full));
     }
     return std::unique_ptr<FolderFile>(std::move(open));
   }

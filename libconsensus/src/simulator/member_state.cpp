@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "net/try.hpp"
 #include "simulator/member.hpp"
 #include "simulator/world.hpp"
 
@@ -13,10 +14,9 @@ namespace {
 Result<std::string> read_all(SnapshotSource& source) {
   std::string bytes;
   while (true) {
-    Result<std::string> piece = source.read();
-    if (!piece) return piece;
-    if (piece->empty()) return bytes;
-    bytes += *piece;
+    TRY_ASSIGN(auto piece, source.read());
+    if (piece.empty()) return bytes;
+    bytes += piece;
   }
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bytes.hpp"
+#include "net/try.hpp"
 
 namespace consensus::simulator {
 namespace {
@@ -56,9 +57,8 @@ Result<std::vector<std::string>> RegisterMachine::apply(std::span<const Command>
   answers.reserve(commands.size());
   for (const Command& command : commands) {
     if (command.index <= applied_) return make_error(Errc::invalid_argument, "a command that was applied before");
-    const auto request = RegisterRequest::decode(command.bytes);
-    if (!request) return request.error();
-    answers.push_back(apply(*request));
+    TRY_ASSIGN(const auto request, RegisterRequest::decode(command.bytes));
+    answers.push_back(apply(request));
   }
   applied_ = through;
   return answers;

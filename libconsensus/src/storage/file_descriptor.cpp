@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "net/try.hpp"
+
 namespace consensus {
 
 Error system_error(const std::filesystem::path& path, const char* doing) {
@@ -27,8 +29,7 @@ Result<void> make_folder(const std::filesystem::path& folder) {
   if (::access(path.c_str(), F_OK) == 0) return {};
   const std::filesystem::path above = path.has_filename() ? path.parent_path() : path.parent_path().parent_path();
   if (above != path) {
-    Result<void> made = make_folder(above);
-    if (!made) return made;
+    TRY(make_folder(above));
   }
   if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return system_error(path, "making");
   return sync_folder(above);

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "net/try.hpp"
 #include "storage/snapshot_files.hpp"
 #include "storage/snapshot_stream.hpp"
 
@@ -51,9 +52,8 @@ class Writer final : public SnapshotWriter {
   Result<SnapshotManifest> publish() override {
     Result<SnapshotManifest> manifest = packer_.finish();
     if (!manifest) return manifest;
-    Result<void> done = file_->sync();
-    if (done) done = files_->publish(name_, *manifest);
-    if (!done) return done.error();
+    TRY(file_->sync());
+    TRY(files_->publish(name_, *manifest));
     published_ = true;
     return manifest;
   }
@@ -167,9 +167,8 @@ class Receiver final : public SnapshotReceiver {
 
   // Finds the chunks of an earlier attempt.
   Result<void> resume() {
-    const Result<std::uint64_t> size = file_->size();
-    if (!size) return size.error();
-    for (std::uint32_t i = 0; i < present_.size() && std::uint64_t{i} * manifest_.chunk_size < *size; ++i) {
+    TRY_ASSIGN(const auto size, file_->size());
+    for (std::uint32_t i = 0; i < present_.size() && std::uint64_t{i} * manifest_.chunk_size < size; ++i) {
       const Result<std::string> chunk = load_chunk(*file_, manifest_, i);
       if (chunk) note(i, *chunk);
       if (!chunk && chunk.error().code != Errc::corrupt) return chunk.error();
@@ -184,19 +183,16 @@ class Receiver final : public SnapshotReceiver {
   Result<void> put_chunk(std::uint32_t number, std::string_view bytes) override {
     if (!is_chunk(manifest_, number, bytes)) return chunk_error(Errc::corrupt, manifest_, number);
     if (present_[number]) return {};
-    Result<void> written = file_->write_past_cache(std::uint64_t{number} * manifest_.chunk_size, bytes);
-    if (!written) return written;
+    TRY(file_->write_past_cache(std::uint64_t{number} * manifest_.chunk_size, bytes));
     if (arrived_->is_followed) arrived_->latest.put(number, bytes);
     note(number, bytes);
     return {};
   }
 
   Result<std::unique_ptr<SnapshotFollower>> follow() override {
-    Result<std::unique_ptr<FolderFile>> file =
-        files_->folder().open(SnapshotFiles::partial_name(manifest_.id), FileOpening::existing);
-    if (!file) return file.error();
+    TRY_ASSIGN(auto file, files_->folder().open(SnapshotFiles::partial_name(manifest_.id), FileOpening::existing));
     arrived_->is_followed = true;
-    return std::unique_ptr<SnapshotFollower>(std::make_unique<Follower>(manifest_, std::move(*file), arrived_));
+    return std::unique_ptr<SnapshotFollower>(std::make_unique<Follower>(manifest_, std::move(file), arrived_));
   }
 
   Result<void> publish() override {
@@ -204,9 +200,8 @@ class Receiver final : public SnapshotReceiver {
       return make_error(Errc::invalid_argument, "snapshot " + manifest_.id + " has missing chunks");
     }
     while (static_cast<std::size_t>(hashed_) < present_.size()) {
-      const Result<std::string> chunk = load_chunk(*file_, manifest_, static_cast<std::uint32_t>(hashed_));
-      if (!chunk) return chunk.error();
-      note(static_cast<std::uint32_t>(hashed_), *chunk);
+      TRY_ASSIGN(const auto chunk, load_chunk(*file_, manifest_, static_cast<std::uint32_t>(hashed_)));
+      note(static_cast<std::uint32_t>(hashed_), chunk);
     }
     const std::string name = SnapshotFiles::partial_name(manifest_.id);
     if (digest_.finish() != manifest_.digest) {
@@ -214,9 +209,8 @@ class Receiver final : public SnapshotReceiver {
       static_cast<void>(files_->folder().remove(name));
       return make_error(Errc::corrupt, "digest of snapshot " + manifest_.id);
     }
-    Result<void> done = file_->sync();
-    if (done) done = files_->publish(name, manifest_);
-    return done;
+    TRY(file_->sync());
+    return files_->publish(name, manifest_);
   }
 
  private:
@@ -260,22 +254,19 @@ FileSnapshotStore::~FileSnapshotStore() = default;
 
 Result<std::optional<SnapshotManifest>> FileSnapshotStore::open() {
   if (!files_) {
-    Result<std::unique_ptr<Folder>> folder = open_folder(options_.folder);
-    if (!folder) return folder.error();
-    files_ = std::make_shared<SnapshotFiles>(std::shared_ptr<Folder>(std::move(*folder)));
+    TRY_ASSIGN(auto folder, open_folder(options_.folder));
+    files_ = std::make_shared<SnapshotFiles>(std::shared_ptr<Folder>(std::move(folder)));
   }
-  const Result<void> loaded = files_->load();
-  if (!loaded) return loaded.error();
+  TRY(files_->load());
   const std::vector<SnapshotManifest> all = files_->list();
   return all.empty() ? std::optional<SnapshotManifest>() : std::optional<SnapshotManifest>(all.front());
 }
 
 Result<std::unique_ptr<SnapshotWriter>> FileSnapshotStore::create(const SnapshotMeta& meta) {
   std::string name = files_->next_name();
-  Result<std::unique_ptr<FolderFile>> file = files_->folder().open(name, FileOpening::make_new);
-  if (!file) return file.error();
+  TRY_ASSIGN(auto file, files_->folder().open(name, FileOpening::make_new));
   return std::unique_ptr<SnapshotWriter>(
-      std::make_unique<Writer>(files_, std::move(name), std::move(*file), meta, options_.format));
+      std::make_unique<Writer>(files_, std::move(name), std::move(file), meta, options_.format));
 }
 
 Result<std::unique_ptr<SnapshotReceiver>> FileSnapshotStore::receive(const SnapshotManifest& manifest) {
@@ -294,17 +285,15 @@ Result<std::unique_ptr<SnapshotReceiver>> FileSnapshotStore::receive(const Snaps
     return file.error();
   }
   auto receiver = std::make_unique<Receiver>(files_, manifest, std::move(*file));
-  const Result<void> resumed = receiver->resume();
-  if (!resumed) return resumed.error();
+  TRY(receiver->resume());
   return std::unique_ptr<SnapshotReceiver>(std::move(receiver));
 }
 
 Result<std::unique_ptr<SnapshotReader>> FileSnapshotStore::read(const std::string& id) {
   std::optional<SnapshotManifest> manifest = files_->find(id);
   if (!manifest) return make_error(Errc::invalid_argument, "there is no snapshot " + id);
-  Result<std::unique_ptr<FolderFile>> file = files_->folder().open(SnapshotFiles::data_name(id), FileOpening::existing);
-  if (!file) return file.error();
-  return std::unique_ptr<SnapshotReader>(std::make_unique<Reader>(std::move(*manifest), std::move(*file)));
+  TRY_ASSIGN(auto file, files_->folder().open(SnapshotFiles::data_name(id), FileOpening::existing));
+  return std::unique_ptr<SnapshotReader>(std::make_unique<Reader>(std::move(*manifest), std::move(file)));
 }
 
 Result<std::vector<SnapshotManifest>> FileSnapshotStore::list() {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus {
 
 const LogSegment& LogIndex::segment_of(Index index) const {
@@ -55,9 +57,8 @@ Result<std::vector<ConfigurationAt>> configurations_of(std::span<const Entry> en
   std::vector<ConfigurationAt> found;
   for (const Entry& entry : entries) {
     if (entry.kind != EntryKind::configuration) continue;
-    Result<Configuration> configuration = decode_configuration(entry.payload.view());
-    if (!configuration) return configuration.error();
-    found.push_back({entry.index, std::move(*configuration)});
+    TRY_ASSIGN(auto configuration, decode_configuration(entry.payload.view()));
+    found.push_back({entry.index, std::move(configuration)});
   }
   return found;
 }

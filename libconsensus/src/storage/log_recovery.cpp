@@ -7,6 +7,8 @@
 #include <random>
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus {
 namespace {
 
@@ -27,13 +29,12 @@ class Recovery {
   Recovery(SqliteLogFile& file, const SqliteLogOptions& options) : file_(file), options_(options) {}
 
   Result<RecoveredLog> run() {
-    Result<void> done = identify();
-    if (done) done = judge_wal();
-    if (done) done = find_reached();
-    if (done) done = scan();
-    if (done) done = check_structure();
-    if (done && (repair_ == Repair::of_file || !recovered_.damage.empty())) done = heal();
-    if (!done) return done.error();
+    TRY(identify());
+    TRY(judge_wal());
+    TRY(find_reached());
+    TRY(scan());
+    TRY(check_structure());
+    if (repair_ == Repair::of_file || !recovered_.damage.empty()) TRY(heal());
     if (recovered_.damage.empty() && recovered_.log.marked) {
       recovered_.damage = "found when it was opened at an earlier time";
     }
@@ -75,11 +76,9 @@ Result<void> Recovery::identify() {
 
 // A file whose making was cut off has tables without rows.
 Result<void> Recovery::make_blank() {
-  const Result<std::uint64_t> first = file_.first_record();
-  if (!first) return first.error();
-  const Result<std::optional<std::string>> beginning = file_.anchor(AnchorRow::beginning);
-  if (!beginning) return beginning.error();
-  if (*first != 0 || *beginning) {
+  TRY_ASSIGN(const auto first, file_.first_record());
+  TRY_ASSIGN(const auto beginning, file_.anchor(AnchorRow::beginning));
+  if (first != 0 || beginning) {
     return make_error(Errc::corrupt, options_.file.string() + ": the store's identity is missing");
   }
   recovered_.incarnation = options_.incarnation.value_or(Incarnation{random_number()});
@@ -97,25 +96,22 @@ Result<void> Recovery::judge_wal() {
   const bool is_bad = audit.condition == WalCondition::damaged ||
                       (audit.condition == WalCondition::torn && options_.torn_tail == TornTail::is_damage);
   if (is_bad) damaged(audit.detail);
-  const Result<bool> is_lost = file_.has_lost_wal();
-  if (!is_lost) return is_lost.error();
-  if (*is_lost) damaged("write-ahead log: it was removed");
+  TRY_ASSIGN(const auto is_lost, file_.has_lost_wal());
+  if (is_lost) damaged("write-ahead log: it was removed");
   return {};
 }
 
 Result<void> Recovery::find_reached() {
-  const Result<std::optional<std::string>> row = file_.anchor(AnchorRow::reached);
-  if (!row) return row.error();
-  const Result<std::uint64_t> value = decode_number("reached", row->value_or(""));
+  TRY_ASSIGN(const auto row, file_.anchor(AnchorRow::reached));
+  const Result<std::uint64_t> value = decode_number("reached", row.value_or(""));
   if (!value) damaged("the mark of the last checkpoint is spoiled");
   recovered_.reached = value ? *value : 0;
   return {};
 }
 
 Result<void> Recovery::scan() {
-  const Result<std::optional<std::string>> row = file_.anchor(AnchorRow::beginning);
-  if (!row) return row.error();
-  const Result<LogAnchor> anchor = decode_anchor(row->value_or(""));
+  TRY_ASSIGN(const auto row, file_.anchor(AnchorRow::beginning));
+  const Result<LogAnchor> anchor = decode_anchor(row.value_or(""));
   // Without its beginning nothing of the log is of use but the latest term and vote.
   LogScan scan(anchor ? *anchor : LogAnchor{.base = {}, .configuration = {}, .first_record = 1});
   if (!anchor) scan.give_up("the beginning of the log is spoiled");
@@ -135,9 +131,8 @@ Result<void> Recovery::scan() {
 // Reading all in order uses neither what leads to a single record nor the list of free pages, which the next write
 // will. When they are spoiled and the log is whole, nothing is lost.
 Result<void> Recovery::check_structure() {
-  const Result<std::string> problem = file_.problem();
-  if (!problem) return problem.error();
-  if (!problem->empty()) repair_ = Repair::of_file;
+  TRY_ASSIGN(const auto problem, file_.problem());
+  if (!problem.empty()) repair_ = Repair::of_file;
   return {};
 }
 
@@ -185,14 +180,14 @@ std::string Recovery::mark_of_damage(std::uint64_t number) {
 
 Result<void> Recovery::cut_off(std::uint64_t last_good, const LogRows& rows) {
   return file_.transact([&]() -> Result<void> {
-    Result<void> done = file_.remove(last_good + 1, std::numeric_limits<std::int64_t>::max());
+    TRY(file_.remove(last_good + 1, std::numeric_limits<std::int64_t>::max()));
     for (const auto& [number, body] : rows.records) {
-      if (done) done = file_.insert(number, body);
+      TRY(file_.insert(number, body));
     }
     for (const auto& [row, body] : rows.anchors) {
-      if (done) done = file_.put(row, body);
+      TRY(file_.put(row, body));
     }
-    return done;
+    return Result<void>();
   });
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "net/try.hpp"
 #include "storage/log_index.hpp"
 #include "storage/write_check.hpp"
 
@@ -17,8 +18,7 @@ Result<void> MemoryLog::apply(const Write& write) {
   };
   const Result<WritePlan> plan = plan_write(write, {.base = base_, .last = last()}, position_of);
   if (!plan) return plan.error();
-  const Result<std::vector<ConfigurationAt>> brought = configurations_of(write.append);
-  if (!brought) return brought.error();
+  TRY_ASSIGN(const auto brought, configurations_of(write.append));
 
   if (write.hard_state) hard_state_ = *write.hard_state;
   if (write.install) {
@@ -29,7 +29,7 @@ Result<void> MemoryLog::apply(const Write& write) {
   }
   if (plan->truncate) erase_from(*plan->truncate);
   entries_.insert(entries_.end(), write.append.begin(), write.append.end());
-  configurations_.insert(configurations_.end(), brought->begin(), brought->end());
+  configurations_.insert(configurations_.end(), brought.begin(), brought.end());
   if (plan->compact) move_base(*plan->compact);
   commit_ = std::min(std::max({commit_, write.commit, base_.index}), last().index);
   if (write.recovered) damaged_ = false;

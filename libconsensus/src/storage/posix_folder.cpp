@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "consensus/folder.hpp"
+#include "net/try.hpp"
 #include "storage/file_descriptor.hpp"
 
 namespace consensus {
@@ -205,8 +206,7 @@ class PosixFolder final : public Folder {
 }  // namespace
 
 Result<std::unique_ptr<Folder>> open_folder(const std::filesystem::path& path) {
-  const Result<void> made = make_folder(path);
-  if (!made) return made.error();
+  TRY(make_folder(path));
   FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!folder) return system_error(path, "opening");
   return std::unique_ptr<Folder>(std::make_unique<PosixFolder>(std::move(folder), path.string()));

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bytes.hpp"
+#include "net/try.hpp"
 #include "storage/snapshot_stream.hpp"
 
 namespace consensus {
@@ -26,9 +27,8 @@ std::optional<std::string> stem(const std::string& name, std::string_view suffix
 
 Result<void> SnapshotFiles::load() {
   const std::lock_guard lock(mutex_);
-  const Result<std::vector<std::string>> names = folder_->list();
-  if (!names) return names.error();
-  for (const std::string& name : *names) {
+  TRY_ASSIGN(const auto names, folder_->list());
+  for (const std::string& name : names) {
     if (!stem(name, manifest_suffix)) continue;
     Result<std::optional<SnapshotManifest>> manifest = load_manifest(name);
     if (!manifest) return manifest.error();
@@ -37,36 +37,31 @@ Result<void> SnapshotFiles::load() {
       published_.emplace(std::move(id), std::move(**manifest));
     }
   }
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     std::optional<std::string> id = stem(name, manifest_suffix);
     if (!id) id = stem(name, data_suffix);
     const bool is_remainder = id ? !published_.contains(*id) : name.ends_with(unfinished_suffix);
     if (!is_remainder) continue;
-    Result<void> removed = folder_->remove(name);
-    if (!removed) return removed;
+    TRY(folder_->remove(name));
   }
   return remove_partials();
 }
 
 // Nothing when the manifest, or the size of its data, is not right.
 Result<std::optional<SnapshotManifest>> SnapshotFiles::load_manifest(const std::string& name) {
-  Result<std::unique_ptr<FolderFile>> file = folder_->open(name, FileOpening::existing);
-  if (!file) return file.error();
-  const Result<std::uint64_t> manifest_bytes = (*file)->size();
-  if (!manifest_bytes) return manifest_bytes.error();
-  if (*manifest_bytes > largest_manifest_bytes) return std::optional<SnapshotManifest>();
-  const Result<std::string> bytes = (*file)->read(0, static_cast<std::size_t>(*manifest_bytes));
-  if (!bytes) return bytes.error();
-  ByteReader in(*bytes);
+  TRY_ASSIGN(auto file, folder_->open(name, FileOpening::existing));
+  TRY_ASSIGN(const auto manifest_bytes, file->size());
+  if (manifest_bytes > largest_manifest_bytes) return std::optional<SnapshotManifest>();
+  TRY_ASSIGN(const auto bytes, file->read(0, static_cast<std::size_t>(manifest_bytes)));
+  ByteReader in(bytes);
   const std::uint32_t checksum = in.u32();
   if (!in.ok() || crc32c(in.rest()) != checksum) return std::optional<SnapshotManifest>();
   Result<SnapshotManifest> manifest = decode_manifest(in.rest());
   if (!manifest || manifest_name(manifest->id) != name) return std::optional<SnapshotManifest>();
   Result<std::unique_ptr<FolderFile>> data = folder_->open(data_name(manifest->id), FileOpening::existing);
   if (!data) return std::optional<SnapshotManifest>();
-  const Result<std::uint64_t> size = (*data)->size();
-  if (!size) return size.error();
-  if (*size != manifest->size) return std::optional<SnapshotManifest>();
+  TRY_ASSIGN(const auto size, (*data)->size());
+  if (size != manifest->size) return std::optional<SnapshotManifest>();
   return std::optional<SnapshotManifest>(std::move(*manifest));
 }
 
@@ -101,19 +96,17 @@ Result<void> SnapshotFiles::retain(std::size_t count) {
 // Of what nobody receives at the moment, only the newest is worth going on with, and only if it is newer than what is
 // published. Ids sort as the snapshots' positions do.
 Result<void> SnapshotFiles::remove_partials() {
-  const Result<std::vector<std::string>> names = folder_->list();
-  if (!names) return names.error();
+  TRY_ASSIGN(const auto names, folder_->list());
   std::string newest;
   for (const auto& [id, manifest] : published_) newest = std::max(newest, id);
-  for (auto name = names->rbegin(); name != names->rend(); ++name) {
+  for (auto name = names.rbegin(); name != names.rend(); ++name) {
     const std::optional<std::string> id = stem(*name, partial_suffix);
     if (!id || receiving_.contains(*id)) continue;
     if (*id > newest) {
       newest = *id;
       continue;
     }
-    Result<void> removed = folder_->remove(*name);
-    if (!removed) return removed;
+    TRY(folder_->remove(*name));
   }
   return {};
 }
@@ -126,11 +119,11 @@ std::string SnapshotFiles::next_name() {
 Result<void> SnapshotFiles::publish(const std::string& name, const SnapshotManifest& manifest) {
   const std::lock_guard lock(mutex_);
   // The same id is the same bytes; those that are there may have been damaged since.
-  Result<void> done = folder_->rename(name, data_name(manifest.id));
-  if (done) done = folder_->sync();
-  if (done) done = write_manifest(manifest);
-  if (done) published_.insert_or_assign(manifest.id, manifest);
-  return done;
+  TRY(folder_->rename(name, data_name(manifest.id)));
+  TRY(folder_->sync());
+  TRY(write_manifest(manifest));
+  published_.insert_or_assign(manifest.id, manifest);
+  return Result<void>();
 }
 
 Result<void> SnapshotFiles::write_manifest(const SnapshotManifest& manifest) {
@@ -139,13 +132,11 @@ Result<void> SnapshotFiles::write_manifest(const SnapshotManifest& manifest) {
   out.u32(crc32c(body));
   out.raw(body);
   const std::string unfinished = manifest_name(manifest.id) + std::string(unfinished_suffix);
-  Result<std::unique_ptr<FolderFile>> file = folder_->open(unfinished, FileOpening::make_new);
-  if (!file) return file.error();
-  Result<void> done = (*file)->write(0, out.take());
-  if (done) done = (*file)->sync();
-  if (done) done = folder_->rename(unfinished, manifest_name(manifest.id));
-  if (done) done = folder_->sync();
-  return done;
+  TRY_ASSIGN(auto file, folder_->open(unfinished, FileOpening::make_new));
+  TRY(file->write(0, out.take()));
+  TRY(file->sync());
+  TRY(folder_->rename(unfinished, manifest_name(manifest.id)));
+  return folder_->sync();
 }
 
 bool SnapshotFiles::begin_receiving(const std::string& id) {

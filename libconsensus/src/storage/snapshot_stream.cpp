@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus {
 namespace {
 
@@ -52,8 +54,7 @@ Result<void> SnapshotPacker::encode(std::string_view piece, Flush flush) {
     if (ZSTD_isError(left) != 0) {
       return make_error(Errc::storage_failed, std::string("compressing: ") + ZSTD_getErrorName(left));
     }
-    Result<void> kept = put(std::string_view(buffer_.data(), output.pos));
-    if (!kept) return kept;
+    TRY(put(std::string_view(buffer_.data(), output.pos)));
     if (flush == Flush::end ? left == 0 : input.pos == input.size) return {};
   }
 }
@@ -61,8 +62,7 @@ Result<void> SnapshotPacker::encode(std::string_view piece, Flush flush) {
 Result<void> SnapshotPacker::put(std::string_view stored) {
   while (!stored.empty()) {
     if (chunk_.size() == manifest_.chunk_size) {
-      Result<void> ended = end_chunk();
-      if (!ended) return ended;
+      TRY(end_chunk());
     }
     const std::size_t part = std::min<std::size_t>(stored.size(), manifest_.chunk_size - chunk_.size());
     chunk_.append(stored.substr(0, part));
@@ -82,8 +82,7 @@ Result<void> SnapshotPacker::end_chunk() {
 
 Result<SnapshotManifest> SnapshotPacker::finish() {
   if (zstd_) {
-    const Result<void> ended = encode({}, Flush::end);
-    if (!ended) return ended.error();
+    TRY(encode({}, Flush::end));
   }
   const Result<void> ended = end_chunk();  // never empty: there is at least the mark
   if (!ended) return ended.error();
@@ -123,18 +122,16 @@ Result<std::string> SnapshotUnpacker::next() {
       break;
     }
     if (next_chunk_ >= available_) break;
-    const Result<void> loaded = load_chunk();
-    if (!loaded) return loaded.error();
+    TRY(load_chunk());
   }
   return std::string();
 }
 
 Result<void> SnapshotUnpacker::load_chunk() {
-  Result<std::string> chunk = source_(next_chunk_);
-  if (!chunk) return chunk.error();
+  TRY_ASSIGN(auto chunk, source_(next_chunk_));
   ++next_chunk_;
-  if (whole_ == Whole::is_verified) digest_.add(*chunk);
-  input_ = std::move(*chunk);
+  if (whole_ == Whole::is_verified) digest_.add(chunk);
+  input_ = std::move(chunk);
   used_ = 0;
   if (encoding_ != Encoding::unknown || input_.empty()) return {};
   used_ = 1;

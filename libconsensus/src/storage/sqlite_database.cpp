@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus {
 
 SqliteStatement& SqliteStatement::bind(int place, std::uint64_t value) {
@@ -74,12 +76,11 @@ Result<void> SqliteDatabase::execute(const char* sql) {
 }
 
 Result<std::string> SqliteDatabase::ask(const char* sql) {
-  Result<SqliteStatement> statement = prepare(sql);
-  if (!statement) return statement.error();
-  const int code = statement->step();
+  TRY_ASSIGN(auto statement, prepare(sql));
+  const int code = statement.step();
   if (code == SQLITE_DONE) return std::string();
   if (code != SQLITE_ROW) return error(code);
-  return statement->bytes(0);
+  return statement.bytes(0);
 }
 
 Result<SqliteStatement> SqliteDatabase::prepare(const char* sql) {

@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 
+#include "net/try.hpp"
 #include "storage/log_record.hpp"
 
 namespace consensus {
@@ -49,10 +50,8 @@ Result<void> SqliteLogFile::lock() {
 // The folder, the lock, and a file that can be written; a new one is empty, and only its owner may read it.
 Result<void> SqliteLogFile::prepare_place() {
   const std::filesystem::path folder = std::filesystem::absolute(options_.file).parent_path();
-  Result<void> made = make_folder(folder);
-  if (!made) return made;
-  Result<void> locked = lock();
-  if (!locked) return locked;
+  TRY(make_folder(folder));
+  TRY(lock());
   const FileDescriptor file(::open(options_.file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!file) return system_error(options_.file, "opening");
   return {};
@@ -62,28 +61,21 @@ Result<void> SqliteLogFile::open() {
   sqlite3_initialize();
   const std::string file = options_.file.string();
   if (options_.vfs.empty()) {
-    Result<void> prepared = prepare_place();
-    if (!prepared) return prepared;
+    TRY(prepare_place());
   }
   sqlite3_vfs* vfs = sqlite3_vfs_find(options_.vfs.empty() ? nullptr : options_.vfs.c_str());
   if (vfs == nullptr) return make_error(Errc::invalid_argument, "there is no SQLite file system " + options_.vfs);
   marker_.emplace(*vfs, file, options_.boot);
-  const Result<std::optional<WalMark>> mark = marker_->load();
-  if (!mark) return mark.error();
-  Result<WalAudit> audit = audit_wal(*vfs, file, *mark);
-  if (!audit) return audit.error();
-  audit_ = std::move(*audit);
-  Result<void> secured = make_durable(*vfs, file, audit_);
-  if (!secured) return secured;
+  TRY_ASSIGN(const auto mark, marker_->load());
+  TRY_ASSIGN(auto audit, audit_wal(*vfs, file, mark));
+  audit_ = std::move(audit);
+  TRY(make_durable(*vfs, file, audit_));
   vfs_.emplace(*vfs);
-  Result<void> opened = database_.open(file, vfs_->name());
-  if (!opened) return opened;
-  Result<void> configured = configure();
-  if (!configured) return configured;
+  TRY(database_.open(file, vfs_->name()));
+  TRY(configure());
   // The last of the files that belong together. A former process may have made some, and ended before it synced their
   // names.
-  Result<void> marked = marker_->open();
-  if (!marked) return marked;
+  TRY(marker_->open());
   return prepare_statements();
 }
 
@@ -96,15 +88,12 @@ Result<void> SqliteLogFile::configure() {
   for (const char* pragma :
        {"PRAGMA page_size=4096", "PRAGMA synchronous=FULL", "PRAGMA mmap_size=0", "PRAGMA wal_autocheckpoint=0",
         "PRAGMA cache_spill=OFF", "PRAGMA cache_size=-4096", "PRAGMA temp_store=MEMORY", "PRAGMA trusted_schema=OFF"}) {
-    Result<void> set = database_.execute(pragma);
-    if (!set) return set;
+    TRY(database_.execute(pragma));
   }
-  const Result<std::string> mode = database_.ask("PRAGMA journal_mode=WAL");
-  if (!mode) return mode.error();
+  TRY_ASSIGN(const auto mode, database_.ask("PRAGMA journal_mode=WAL"));
   // The mode is what SQLite means to do when it reads the database next, which may fail.
-  const Result<std::string> tables = database_.ask("SELECT count(*) FROM sqlite_schema");
-  if (!tables) return tables.error();
-  if (*mode != "wal" || wal() == nullptr) {
+  TRY_ASSIGN(const auto tables, database_.ask("SELECT count(*) FROM sqlite_schema"));
+  if (mode != "wal" || wal() == nullptr) {
     return make_error(Errc::storage_failed, options_.file.string() + ": no write-ahead log here");
   }
   sqlite3_wal_hook(
@@ -114,21 +103,19 @@ Result<void> SqliteLogFile::configure() {
         return SQLITE_OK;
       },
       this);
-  return check_version(*tables == "0");
+  return check_version(tables == "0");
 }
 
 // A later version will also have its number in application_id. One that stands alone has a bit that flipped: everything
 // else has checksums of its own, so the number is put right.
 Result<void> SqliteLogFile::check_version(bool is_empty) {
-  const Result<std::string> version = database_.ask("PRAGMA user_version");
-  if (!version) return version.error();
-  if (*version == std::to_string(schema_version)) return {};
+  TRY_ASSIGN(const auto version, database_.ask("PRAGMA user_version"));
+  if (version == std::to_string(schema_version)) return {};
   // A store whose making was cut off has no tables; nobody has relied on it yet.
-  if (*version == "0" && is_empty) return database_.execute(schema);
-  const Result<std::string> confirmed = database_.ask("PRAGMA application_id");
-  if (!confirmed) return confirmed.error();
-  if (*version != "0" && *confirmed == *version) {
-    return make_error(Errc::incompatible, options_.file.string() + ": a log of version " + *version);
+  if (version == "0" && is_empty) return database_.execute(schema);
+  TRY_ASSIGN(const auto confirmed, database_.ask("PRAGMA application_id"));
+  if (version != "0" && confirmed == version) {
+    return make_error(Errc::incompatible, options_.file.string() + ": a log of version " + version);
   }
   return database_.execute(("PRAGMA user_version=" + std::to_string(schema_version)).c_str());
 }
@@ -148,9 +135,8 @@ Result<void> SqliteLogFile::prepare_statements() {
            Preparation{find_record_, "SELECT body FROM record WHERE number = ?1"},
            Preparation{count_free_pages_, "PRAGMA freelist_count"},
        }) {
-    Result<SqliteStatement> prepared = database_.prepare(preparation.sql);
-    if (!prepared) return prepared.error();
-    preparation.statement = std::move(*prepared);
+    TRY_ASSIGN(auto prepared, database_.prepare(preparation.sql));
+    preparation.statement = std::move(prepared);
   }
   return {};
 }
@@ -174,29 +160,25 @@ Result<std::string> SqliteLogFile::problem() {
 }
 
 Result<std::uint64_t> SqliteLogFile::first_record() {
-  Result<SqliteStatement> statement = database_.prepare("SELECT coalesce(min(number), 0) FROM record");
-  if (!statement) return statement.error();
-  const int code = statement->step();
+  TRY_ASSIGN(auto statement, database_.prepare("SELECT coalesce(min(number), 0) FROM record"));
+  const int code = statement.step();
   if (code != SQLITE_ROW) return database_.error(code);
-  return statement->number(0);
+  return statement.number(0);
 }
 
 Result<void> SqliteLogFile::each_record(std::uint64_t first,
                                         const std::function<void(std::uint64_t, std::string)>& visit) {
-  Result<SqliteStatement> statement =
-      database_.prepare("SELECT number, body FROM record WHERE number >= ?1 ORDER BY number");
-  if (!statement) return statement.error();
-  statement->bind(1, first);
+  TRY_ASSIGN(auto statement, database_.prepare("SELECT number, body FROM record WHERE number >= ?1 ORDER BY number"));
+  statement.bind(1, first);
   int code = SQLITE_ROW;
-  while ((code = statement->step()) == SQLITE_ROW) visit(statement->number(0), statement->bytes(1));
+  while ((code = statement.step()) == SQLITE_ROW) visit(statement.number(0), statement.bytes(1));
   if (code != SQLITE_DONE) return database_.error(code);
   return {};
 }
 
 Result<void> SqliteLogFile::transact(const std::function<Result<void>()>& changes) {
   if (has_loose_frames_) {
-    Result<void> emptied = empty_wal();
-    if (!emptied) return emptied;
+    TRY(empty_wal());
   }
   return change(changes);
 }
@@ -233,10 +215,9 @@ Result<void> SqliteLogFile::remove(std::uint64_t first, std::uint64_t end) {
 
 Result<void> SqliteLogFile::rebuild(std::uint64_t first, std::uint64_t last, const LogRows& rows) {
   SqliteDatabase fresh;
-  Result<void> done = fresh.open(":memory:", "");
-  if (done) done = fresh.execute(schema);
-  if (done) done = copy_rows(fresh, first, last, rows);
-  if (!done) return done;
+  TRY(fresh.open(":memory:", ""));
+  TRY(fresh.execute(schema));
+  TRY(copy_rows(fresh, first, last, rows));
   sqlite3_backup* backup = sqlite3_backup_init(database_.connection(), "main", fresh.connection(), "main");
   if (backup == nullptr) return database_.error(sqlite3_extended_errcode(database_.connection()));
   const int stepped = sqlite3_backup_step(backup, -1);
@@ -248,33 +229,29 @@ Result<void> SqliteLogFile::rebuild(std::uint64_t first, std::uint64_t last, con
 
 Result<void> SqliteLogFile::copy_rows(SqliteDatabase& fresh, std::uint64_t first, std::uint64_t last,
                                       const LogRows& rows) {
-  Result<SqliteStatement> put = fresh.prepare(put_sql);
-  if (!put) return put.error();
+  TRY_ASSIGN(auto put, fresh.prepare(put_sql));
   // Pages that are reached twice have the same rows twice.
-  Result<SqliteStatement> insert = fresh.prepare("INSERT OR IGNORE INTO record(number, body) VALUES(?1, ?2)");
-  if (!insert) return insert.error();
+  TRY_ASSIGN(auto insert, fresh.prepare("INSERT OR IGNORE INTO record(number, body) VALUES(?1, ?2)"));
   // The sign keeps SQLite from looking the numbers up, which may lead astray; it reads the table from end to end.
-  Result<SqliteStatement> read = database_.prepare("SELECT number, body FROM record WHERE +number BETWEEN ?1 AND ?2");
-  if (!read) return read.error();
-  Result<void> done = fresh.execute("BEGIN");
-  const auto keep = [&](std::uint64_t number, const std::string& body) {
-    if (done) done = fresh.run(insert->bind(1, number).bind(2, std::string_view(body)));
+  TRY_ASSIGN(auto read, database_.prepare("SELECT number, body FROM record WHERE +number BETWEEN ?1 AND ?2"));
+  TRY(fresh.execute("BEGIN"));
+  const auto keep = [&](std::uint64_t number, std::string_view body) {
+    return fresh.run(insert.bind(1, number).bind(2, body));
   };
-  int code = first > last ? SQLITE_DONE : read->bind(1, first).bind(2, last).step();
-  for (; code == SQLITE_ROW && done; code = read->step()) keep(read->number(0), read->bytes(1));
-  if (done && code != SQLITE_DONE) return database_.error(code);
-  const Result<std::string> copied = fresh.ask("SELECT count(*) FROM record");
-  if (!copied) return copied.error();
-  if (done && first <= last && *copied != std::to_string(last - first + 1)) {
+  int code = first > last ? SQLITE_DONE : read.bind(1, first).bind(2, last).step();
+  for (; code == SQLITE_ROW; code = read.step()) TRY(keep(read.number(0), read.bytes(1)));
+  if (code != SQLITE_DONE) return database_.error(code);
+  TRY_ASSIGN(const auto copied, fresh.ask("SELECT count(*) FROM record"));
+  if (first <= last && copied != std::to_string(last - first + 1)) {
     return make_error(Errc::corrupt, options_.file.string() + ": records are missing");
   }
-  for (const auto& [number, body] : rows.records) keep(number, body);
-  const auto put_anchor = [&](AnchorRow row, const std::string& body) {
-    if (done) done = fresh.run(put->bind(1, static_cast<std::uint64_t>(row)).bind(2, std::string_view(body)));
+  for (const auto& [number, body] : rows.records) TRY(keep(number, body));
+  const auto put_anchor = [&](AnchorRow row, std::string_view body) {
+    return fresh.run(put.bind(1, static_cast<std::uint64_t>(row)).bind(2, body));
   };
-  for (const auto& [row, body] : rows.anchors) put_anchor(row, body);
-  put_anchor(AnchorRow::wal_kept, encode_number("wal kept", is_wal_kept_ ? 1 : 0));
-  return done ? fresh.execute("COMMIT") : done;
+  for (const auto& [row, body] : rows.anchors) TRY(put_anchor(row, body));
+  TRY(put_anchor(AnchorRow::wal_kept, encode_number("wal kept", is_wal_kept_ ? 1 : 0)));
+  return fresh.execute("COMMIT");
 }
 
 Result<std::uint64_t> SqliteLogFile::free_pages() {
@@ -295,9 +272,8 @@ std::uint64_t SqliteLogFile::wal_growth(std::uint64_t bytes) const noexcept {
 }
 
 Result<std::uint64_t> SqliteLogFile::reusable_bytes() {
-  const Result<std::uint64_t> pages = free_pages();
-  if (!pages) return pages.error();
-  return *pages * page_bytes;
+  TRY_ASSIGN(const auto pages, free_pages());
+  return pages * page_bytes;
 }
 
 sqlite3_file* SqliteLogFile::wal() const {
@@ -352,8 +328,8 @@ Result<void> SqliteLogFile::acknowledge() {
 Result<void> SqliteLogFile::checkpoint() {
   const bool must_empty = has_loose_frames_ || audit_.condition == WalCondition::unfinished ||
                           audit_.condition == WalCondition::torn || audit_.condition == WalCondition::damaged;
-  Result<void> done = must_empty ? empty_wal() : restart_wal();
-  return done ? keep_wal() : done;
+  TRY(must_empty ? empty_wal() : restart_wal());
+  return keep_wal();
 }
 
 // The file stays as long as it is; the next transaction begins at its start.
@@ -368,9 +344,8 @@ Result<void> SqliteLogFile::empty_wal() {
     if (!told) return told;
     is_wal_kept_ = false;
   }
-  Result<void> done = marker_->forget();
-  if (done) done = run_checkpoint(SQLITE_CHECKPOINT_TRUNCATE);
-  if (!done) return done;
+  TRY(marker_->forget());
+  TRY(run_checkpoint(SQLITE_CHECKPOINT_TRUNCATE));
   reserved_ = 0;
   has_loose_frames_ = false;
   audit_.condition = WalCondition::clean;
@@ -380,16 +355,15 @@ Result<void> SqliteLogFile::empty_wal() {
 // Says in the database itself that there is a write-ahead log.
 Result<void> SqliteLogFile::keep_wal() {
   if (is_wal_kept_) return {};
-  Result<void> done = change([this] { return put(AnchorRow::wal_kept, encode_number("wal kept", 1)); });
-  if (done) done = restart_wal();
-  if (done) is_wal_kept_ = true;
-  return done;
+  TRY(change([this] { return put(AnchorRow::wal_kept, encode_number("wal kept", 1)); }));
+  TRY(restart_wal());
+  is_wal_kept_ = true;
+  return Result<void>();
 }
 
 Result<bool> SqliteLogFile::has_lost_wal() {
-  const Result<std::optional<std::string>> row = anchor(AnchorRow::wal_kept);
-  if (!row) return row.error();
-  const Result<std::uint64_t> kept = decode_number("wal kept", row->value_or(""));
+  TRY_ASSIGN(const auto row, anchor(AnchorRow::wal_kept));
+  const Result<std::uint64_t> kept = decode_number("wal kept", row.value_or(""));
   is_wal_kept_ = kept && *kept == 1;
   return is_wal_kept_ && audit_.condition == WalCondition::absent;
 }
@@ -420,8 +394,7 @@ Result<std::uint64_t> SqliteLogFile::copy_wal() {
 }
 
 Result<std::uint64_t> SqliteLogFile::copy_frames() {
-  Result<void> opened = open_copier();
-  if (!opened) return opened.error();
+  TRY(open_copier());
   int frames = 0;
   int copied = 0;
   const int code = sqlite3_wal_checkpoint_v2(copier_.connection(), "main", SQLITE_CHECKPOINT_PASSIVE, &frames, &copied);

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "net/try.hpp"
 #include "storage/log_recovery.hpp"
 #include "storage/sqlite_log_file.hpp"
 #include "storage/write_check.hpp"
@@ -150,23 +151,20 @@ Result<StoredLog> SqliteLogStore::Implementation::open() {
   if (!loaded) return loaded.error();
   broken_.reset();
   if (state_.commit >= state_.index.last().index) return stored({});
-  Result<std::vector<Entry>> tail =
-      read_range(state_.commit.next(), state_.index.last().index, std::numeric_limits<std::size_t>::max());
-  if (!tail) return tail.error();
-  return stored(std::move(*tail));
+  TRY_ASSIGN(auto tail,
+             read_range(state_.commit.next(), state_.index.last().index, std::numeric_limits<std::size_t>::max()));
+  return stored(std::move(tail));
 }
 
 Result<void> SqliteLogStore::Implementation::load() {
-  Result<RecoveredLog> recovered = recover_log(file_, options_);
-  if (!recovered) return recovered.error();
-  ScannedLog& log = recovered->log;
-  incarnation_ = recovered->incarnation;
-  reached_ = recovered->reached;
-  damage_ = std::move(recovered->damage);
+  TRY_ASSIGN(auto recovered, recover_log(file_, options_));
+  ScannedLog& log = recovered.log;
+  incarnation_ = recovered.incarnation;
+  reached_ = recovered.reached;
+  damage_ = std::move(recovered.damage);
   state_ = {log.hard_state, log.commit, std::move(log.index), log.marked, log.last_record + 1};
-  const Result<std::uint64_t> oldest = file_.first_record();
-  if (!oldest) return oldest.error();
-  leftovers_ = *oldest;
+  TRY_ASSIGN(const auto oldest, file_.first_record());
+  leftovers_ = oldest;
   return checkpoint();
 }
 
@@ -195,13 +193,12 @@ Result<std::vector<Entry>> SqliteLogStore::Implementation::read_range(Index firs
   std::size_t bytes = 0;
   for (Index at = first; at <= last;) {
     const LogSegment segment = state_.index.segment_of(at);
-    Result<LogRecord> found = record(segment.record);
-    if (!found) return found.error();
-    if (found->last().index < segment.last || found->before.index >= segment.first) {
+    TRY_ASSIGN(auto found, record(segment.record));
+    if (found.last().index < segment.last || found.before.index >= segment.first) {
       return make_error(Errc::corrupt, options_.file.string() + ": log record " + std::to_string(segment.record));
     }
     for (; at <= std::min(last, segment.last); at = at.next()) {
-      Entry& entry = found->entries[distance(found->before.index, at) - 1];
+      Entry& entry = found.entries[distance(found.before.index, at) - 1];
       bytes += entry.payload.size();
       if (!entries.empty() && (bytes > max_bytes || !follows(entry, entries.back().position()))) {
         if (bytes > max_bytes) return entries;
@@ -216,15 +213,13 @@ Result<std::vector<Entry>> SqliteLogStore::Implementation::read_range(Index firs
 Result<LogPosition> SqliteLogStore::Implementation::position_of(Index index) {
   if (index == state_.index.anchor().base.index) return state_.index.anchor().base;
   if (index == state_.index.last().index) return state_.index.last();
-  const Result<std::vector<Entry>> entry = read_range(index, index, 0);
-  if (!entry) return entry.error();
-  return entry->front().position();
+  TRY_ASSIGN(const auto entry, read_range(index, index, 0));
+  return entry.front().position();
 }
 
 Result<std::vector<Entry>> SqliteLogStore::Implementation::read(Index first, Index last, std::size_t max_bytes) {
   const Turn turn(*this);
-  const Result<void> can = usable();
-  if (!can) return can.error();
+  TRY(usable());
   const Index newest = state_.index.last().index;
   const std::string what = "log index " + std::to_string(first.value());
   if (first <= state_.index.anchor().base.index) return make_error(Errc::compacted, what);
@@ -236,8 +231,7 @@ Result<std::vector<Entry>> SqliteLogStore::Implementation::read(Index first, Ind
 
 Result<void> SqliteLogStore::Implementation::write(const Write& write) {
   const Turn turn(*this);
-  const Result<void> can = usable();
-  if (!can) return can.error();
+  TRY(usable());
   const LogBounds bounds{.base = state_.index.anchor().base, .last = state_.index.last()};
   const Result<WritePlan> plan = plan_write(write, bounds, [this](Index index) { return position_of(index); });
   if (!plan) return concluded(plan.error());
@@ -247,8 +241,7 @@ Result<void> SqliteLogStore::Implementation::write(const Write& write) {
     state_.commit = std::min(std::max(state_.commit, write.commit), state_.index.last().index);
     return {};
   }
-  Result<void> fits = leaves_room(write);
-  if (!fits) return fits;
+  TRY(leaves_room(write));
 
   Change change = planned(write, *plan);
   Result<void> done = file_.transact([&] { return store(change); });
@@ -338,15 +331,13 @@ Result<void> SqliteLogStore::Implementation::store(const Change& change) {
   std::uint64_t number = state_.next_record;
   std::size_t begin = 0;
   for (const std::size_t end : change.ends) {
-    Result<void> inserted = file_.insert(number, encode(number, record, entries.data() + begin, end - begin));
-    if (!inserted) return inserted;
+    TRY(file_.insert(number, encode(number, record, entries.data() + begin, end - begin)));
     if (end > begin) record.before = entries[end - 1].position();
     ++number;
     begin = end;
   }
   if (change.index) {
-    Result<void> moved = file_.put(AnchorRow::beginning, encode(change.index->anchor()));
-    if (!moved) return moved;
+    TRY(file_.put(AnchorRow::beginning, encode(change.index->anchor())));
   }
   if (leftovers_ == change.leftovers_end) return {};
   return file_.remove(leftovers_, change.leftovers_end);
@@ -367,12 +358,13 @@ Result<void> SqliteLogStore::Implementation::checkpoint() {
 Result<void> SqliteLogStore::Implementation::remove_leftovers() {
   for (std::uint64_t count = least_removals;;) {
     const Turn turn(*this);
-    Result<void> done = usable();
+    TRY(usable());
     const std::uint64_t needed = state_.index.anchor().first_record;
-    if (!done || leftovers_ >= needed) return done;
+    if (leftovers_ >= needed) return Result<void>();
     const std::uint64_t end = std::min(leftovers_ + count, needed);
     const Result<std::uint64_t> before = file_.free_pages();
-    done = before ? file_.transact([&] { return file_.remove(leftovers_, end); }) : Result<void>(before.error());
+    Result<void> done =
+        before ? file_.transact([&] { return file_.remove(leftovers_, end); }) : Result<void>(before.error());
     const Result<std::uint64_t> after = done ? file_.free_pages() : Result<std::uint64_t>(done.error());
     if (!after) return concluded(after.error());
     leftovers_ = end;
@@ -406,12 +398,11 @@ Result<void> SqliteLogStore::Implementation::copy_wal() {
 }
 
 Result<void> SqliteLogStore::Implementation::maintain() {
-  Result<void> done = remove_leftovers();
-  if (done) done = copy_wal();
-  if (!done) return done;
+  TRY(remove_leftovers());
+  TRY(copy_wal());
   const Turn turn(*this);
-  done = usable();
-  return done ? concluded(checkpoint()) : done;
+  TRY(usable());
+  return concluded(checkpoint());
 }
 
 Result<std::uint64_t> SqliteLogStore::Implementation::free_bytes() const {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "net/try.hpp"
 #include "storage/vfs_file.hpp"
 
 namespace consensus {
@@ -78,11 +79,10 @@ class Audit {
 
   Result<WalAudit> run() {
     if (file_.size() == 0) return WalAudit{};
-    Result<std::string> bytes = file_.read(0, header_bytes);
-    if (!bytes) return bytes.error();
+    TRY_ASSIGN(auto bytes, file_.read(0, header_bytes));
     // Frames are written only once the header is durable.
-    if (bytes->size() < header_bytes) return WalAudit{};
-    const std::optional<Header> header = parse_header(*bytes);
+    if (bytes.size() < header_bytes) return WalAudit{};
+    const std::optional<Header> header = parse_header(bytes);
     if (!header) return without_header();
     header_ = *header;
     const bool is_marked = mark_ && mark_->salt_1 == header_.salt_1 && mark_->salt_2 == header_.salt_2;
@@ -102,9 +102,8 @@ class Audit {
   Result<WalAudit> without_header() {
     constexpr std::size_t step = 1U << 16U;
     for (std::uint64_t at = header_bytes; at < file_.size(); at += step) {
-      const Result<std::string> bytes = file_.read(at, step);
-      if (!bytes) return bytes.error();
-      if (is_zero(*bytes)) continue;
+      TRY_ASSIGN(const auto bytes, file_.read(at, step));
+      if (is_zero(bytes)) continue;
       return WalAudit{.condition = WalCondition::damaged,
                       .committed_frames = 0,
                       .detail = "write-ahead log: its header is spoiled"};
@@ -115,10 +114,9 @@ class Audit {
   Result<WalAudit> frames(bool is_marked) {
     std::uint32_t good = 0;  // frames that fit
     for (;; ++good) {
-      Result<std::string> frame = file_.read(offset_of(good), frame_header_bytes + header_.page_bytes);
-      if (!frame) return frame.error();
-      if (!fits(*frame)) return tail(good, *frame, is_marked);
-      if (big_endian(*frame, 4) != 0) audit_.committed_frames = good + 1;
+      TRY_ASSIGN(auto frame, file_.read(offset_of(good), frame_header_bytes + header_.page_bytes));
+      if (!fits(frame)) return tail(good, frame, is_marked);
+      if (big_endian(frame, 4) != 0) audit_.committed_frames = good + 1;
     }
   }
 
@@ -143,15 +141,14 @@ class Audit {
     const std::uint32_t committed = audit_.committed_frames;
     const bool is_never_used = frame.size() < frame_header_bytes || is_zero(frame) || is_of_former_generation(frame);
     audit_.condition = good == committed && is_never_used ? WalCondition::clean : WalCondition::unfinished;
-    const Result<Later> later = look_behind(good + 1);
-    if (!later) return later.error();
-    if (later->frames > 0) audit_.condition = WalCondition::unfinished;
+    TRY_ASSIGN(const auto later, look_behind(good + 1));
+    if (later.frames > 0) audit_.condition = WalCondition::unfinished;
     if (mark_) {
       if (is_marked && mark_->frames > committed) return spoiled(WalCondition::damaged, good + 1);
       return audit_;
     }
-    if (later->has_later_transaction) return spoiled(WalCondition::damaged, good + 1);
-    if (later->frames > 0) return spoiled(WalCondition::torn, good + 1);
+    if (later.has_later_transaction) return spoiled(WalCondition::damaged, good + 1);
+    if (later.frames > 0) return spoiled(WalCondition::torn, good + 1);
     // Written in order up to the end, with nothing but what was never used behind: the process ended on the way.
     const bool is_cut_short = has_current_salts(frame) && (frame.size() < frame_header_bytes + header_.page_bytes ||
                                                            is_zero(std::string_view(frame).substr(frame_header_bytes)));
@@ -167,12 +164,11 @@ class Audit {
     Later found;
     bool has_commit = false;
     for (std::uint32_t number = from; offset_of(number) + frame_header_bytes <= file_.size(); ++number) {
-      const Result<std::string> frame = file_.read(offset_of(number), frame_header_bytes);
-      if (!frame) return frame.error();
-      if (!has_current_salts(*frame)) continue;
+      TRY_ASSIGN(const auto frame, file_.read(offset_of(number), frame_header_bytes));
+      if (!has_current_salts(frame)) continue;
       ++found.frames;
       if (has_commit) found.has_later_transaction = true;
-      if (big_endian(*frame, 4) != 0) has_commit = true;
+      if (big_endian(frame, 4) != 0) has_commit = true;
     }
     return found;
   }
@@ -210,17 +206,13 @@ Result<WalAudit> audit_wal(sqlite3_vfs& vfs, const std::string& database, const 
 Result<void> make_durable(sqlite3_vfs& vfs, const std::string& database, const WalAudit& audit) {
   constexpr std::uint64_t step = 1U << 16U;
   if (audit.durable_end == audit.committed_end) return {};
-  const Result<std::unique_ptr<VfsFile>> file = VfsFile::open_existing(vfs, database, "-wal");
-  if (!file) return file.error();
-  if (*file == nullptr) return make_error(Errc::storage_failed, database + ": its write-ahead log has just gone");
+  TRY_ASSIGN(const auto file, VfsFile::open_existing(vfs, database, "-wal"));
+  if (file == nullptr) return make_error(Errc::storage_failed, database + ": its write-ahead log has just gone");
   for (std::uint64_t at = audit.durable_end; at < audit.committed_end; at += step) {
-    const Result<std::string> bytes =
-        (*file)->read(at, static_cast<std::size_t>(std::min(step, audit.committed_end - at)));
-    if (!bytes) return bytes.error();
-    Result<void> written = (*file)->write(at, *bytes);
-    if (!written) return written;
+    TRY_ASSIGN(const auto bytes, file->read(at, static_cast<std::size_t>(std::min(step, audit.committed_end - at))));
+    TRY(file->write(at, bytes));
   }
-  return (*file)->sync();
+  return file->sync();
 }
 
 }  // namespace consensus

@@ -6,6 +6,7 @@
 
 #include "bytes.hpp"
 #include "consensus/entry.hpp"
+#include "net/try.hpp"
 
 namespace consensus {
 namespace {
@@ -42,25 +43,22 @@ std::string WalMarker::encoded(const WalMark& mark) const {
 }
 
 Result<std::optional<WalMark>> WalMarker::load() {
-  Result<std::unique_ptr<VfsFile>> file = VfsFile::open_existing(vfs_, database_, suffix);
-  if (!file) return file.error();
-  if (*file == nullptr || boot_ == 0) return std::optional<WalMark>();
-  const Result<std::string> bytes = (*file)->read(0, mark_bytes);
-  if (!bytes) return bytes.error();
-  ByteReader in(*bytes);
+  TRY_ASSIGN(auto file, VfsFile::open_existing(vfs_, database_, suffix));
+  if (file == nullptr || boot_ == 0) return std::optional<WalMark>();
+  TRY_ASSIGN(const auto bytes, file->read(0, mark_bytes));
+  ByteReader in(bytes);
   const std::uint64_t boot = in.u64();
   WalMark mark;
   mark.salt_1 = in.u32();
   mark.salt_2 = in.u32();
   mark.frames = in.u32();
-  if (boot != boot_ || encoded(mark) != *bytes) return std::optional<WalMark>();
+  if (boot != boot_ || encoded(mark) != bytes) return std::optional<WalMark>();
   return std::optional<WalMark>(mark);
 }
 
 Result<void> WalMarker::open() {
-  Result<std::unique_ptr<VfsFile>> file = VfsFile::open(vfs_, database_, suffix);
-  if (!file) return file.error();
-  file_ = std::move(*file);
+  TRY_ASSIGN(auto file, VfsFile::open(vfs_, database_, suffix));
+  file_ = std::move(file);
   return file_->sync();
 }
 

@@ -3,6 +3,8 @@
 
 #include <string>
 
+#include "net/try.hpp"
+
 namespace consensus {
 namespace {
 
@@ -22,9 +24,8 @@ Result<WritePlan> plan_write(const Write& write, const LogBounds& before,
   if (write.truncate_from && *write.truncate_from <= bounds.last.index) {
     if (*write.truncate_from <= bounds.base.index)
       return does_not_fit("truncation below the base", *write.truncate_from);
-    const Result<LogPosition> position = position_of(write.truncate_from->previous());
-    if (!position) return position.error();
-    bounds.last = *position;
+    TRY_ASSIGN(const auto position, position_of(write.truncate_from->previous()));
+    bounds.last = position;
     plan.truncate = write.truncate_from;
   }
   plan.before_append = bounds.last;
@@ -39,9 +40,8 @@ Result<WritePlan> plan_write(const Write& write, const LogBounds& before,
     if (*write.compact_to >= first_new) {
       bounds.base = write.append[distance(first_new, *write.compact_to)].position();
     } else {
-      const Result<LogPosition> position = position_of(*write.compact_to);
-      if (!position) return position.error();
-      bounds.base = *position;
+      TRY_ASSIGN(const auto position, position_of(*write.compact_to));
+      bounds.base = position;
     }
   }
   return plan;

@@ -12,6 +12,7 @@
 
 #include "net/as_result.hpp"
 #include "net/connect.hpp"
+#include "net/try.hpp"
 #include "tcp/tls.hpp"
 
 namespace consensus::tcp {
@@ -72,8 +73,7 @@ awaitable<Result<wire::Frame>> Channel::read() {
     auto frame = next();
     if (!frame) co_return frame.error();
     if (*frame) co_return std::move(**frame);
-    auto filled = co_await fill();
-    if (!filled) co_return filled.error();
+    CO_TRY(co_await fill());
   }
 }
 
@@ -104,8 +104,7 @@ awaitable<Result<void>> Channel::write(wire::EncodedFrame frame) {
 
 awaitable<void> Channel::write_last(wire::EncodedFrame frame) {
   expires_after(last_words_time, "closed after its last frame");
-  const auto written = co_await write(std::move(frame));
-  if (!written) co_return;
+  if (!co_await write(std::move(frame))) co_return;
   error_code ignored;
   socket_.shutdown(Socket::shutdown_send, ignored);
   std::array<char, 4096> dropped{};

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "net/connect.hpp"
+#include "net/try.hpp"
 #include "tcp/address.hpp"
 #include "tcp/hub.hpp"
 #include "tcp/tls.hpp"
@@ -36,9 +37,8 @@ awaitable<Result<std::shared_ptr<Channel::Socket>>> reach(Address address, Durat
 // The TLS handshake, if there is one.
 awaitable<Result<void>> secure(Hub& hub, Channel& channel, const NodeId& member) {
   if (!hub.options.tls) co_return Result<void>();
-  auto context = make_tls_context(*hub.options.tls);
-  if (!context) co_return context.error();
-  auto secured = co_await channel.secure(std::move(*context), TlsRole::client);
+  CO_TRY_ASSIGN(auto context, make_tls_context(*hub.options.tls));
+  auto secured = co_await channel.secure(std::move(context), TlsRole::client);
   if (!secured || member.empty()) co_return secured;
   co_return verify_member(channel.tls(), *hub.options.tls, member);
 }
@@ -70,13 +70,11 @@ awaitable<Result<void>> greet(Hub& hub, Channel& channel, const Destination& des
   auto written = co_await std::move(writing);
   // A refusal may have come before everything was sent.
   if (!written && channel.reason()) co_return written;
-  auto frame = co_await channel.read();
-  if (!frame) co_return frame.error();
-  auto welcome = read_welcome(*frame, destination.member);
-  if (!welcome) co_return welcome.error();
+  CO_TRY_ASSIGN(auto frame, co_await channel.read());
+  CO_TRY_ASSIGN(auto welcome, read_welcome(frame, destination.member));
   // Whoever is there must be who its certificate says.
   if (!hub.options.tls || !destination.member.empty()) co_return Result<void>();
-  co_return verify_member(channel.tls(), *hub.options.tls, welcome->from);
+  co_return verify_member(channel.tls(), *hub.options.tls, welcome.from);
 }
 
 }  // namespace

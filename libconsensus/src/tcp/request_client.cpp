@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus::tcp {
 namespace {
 
@@ -43,12 +45,10 @@ awaitable<Result<std::string>> RequestClient::request(std::string address, std::
   if (!is_sent) {
     const Duration left = deadline - hub_->runtime.now();
     Destination destination{.purpose = wire::Purpose::requests, .address = address};
-    auto opened = co_await open_channel(hub_, std::move(destination), left);
-    if (!opened) co_return opened.error();
-    channel = std::move(*opened);
+    CO_TRY_ASSIGN(auto opened, co_await open_channel(hub_, std::move(destination), left));
+    channel = std::move(opened);
     auto sending = send(channel, frame, deadline - hub_->runtime.now());
-    auto sent = co_await std::move(sending);
-    if (!sent) co_return sent.error();
+    CO_TRY(co_await std::move(sending));
   }
   auto answer = co_await receive(channel);
   if (!channel->reason()) keep(address, std::move(channel));
@@ -57,8 +57,7 @@ awaitable<Result<std::string>> RequestClient::request(std::string address, std::
 
 awaitable<Result<void>> RequestClient::send(ChannelPtr channel, wire::EncodedFrame frame, Duration timeout) {
   channel->expires_after(std::max(Duration::zero(), timeout), "no answer in time");
-  auto written = co_await channel->write(std::move(frame));
-  co_return written;
+  co_return co_await channel->write(std::move(frame));
 }
 
 // Whatever happens now, the request may have been carried out.

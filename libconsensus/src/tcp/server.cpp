@@ -6,6 +6,7 @@
 
 #include "net/as_result.hpp"
 #include "net/resolve.hpp"
+#include "net/try.hpp"
 #include "tcp/address.hpp"
 #include "tcp/snapshot_stream.hpp"
 #include "tcp/tls.hpp"
@@ -53,13 +54,11 @@ Server::Server(std::shared_ptr<Hub> hub, std::function<void(const Member&)> on_c
       registration_(hub_->tasks, *this) {}
 
 awaitable<Result<void>> Server::listen() {
-  const auto address = parse_address(hub_->options.listen);
-  if (!address) co_return address.error();
-  auto finding = hub_->tasks.call(first_endpoint(*address, hub_->options.connect_timeout));
-  const auto found = co_await std::move(finding);
-  if (!found) co_return found.error();
-  const tcp::endpoint& endpoint = *found;
-  const std::string text = address->text();
+  CO_TRY_ASSIGN(const auto address, parse_address(hub_->options.listen));
+  auto finding = hub_->tasks.call(first_endpoint(address, hub_->options.connect_timeout));
+  CO_TRY_ASSIGN(const auto found, co_await std::move(finding));
+  const tcp::endpoint& endpoint = found;
+  const std::string text = address.text();
   error_code error;
   acceptor_.open(endpoint.protocol(), error);
   if (error) co_return listen_error(text, error);
@@ -130,31 +129,25 @@ awaitable<Result<wire::Hello>> Server::meet(ChannelPtr channel) {
   channel->tune(hub_->options.vanished_after);
   channel->expires_after(hub_->options.connect_timeout, "no handshake in time");
   if (hub_->options.tls) {
-    auto context = make_tls_context(*hub_->options.tls);
-    if (!context) co_return context.error();
-    auto secured = co_await channel->secure(std::move(*context), TlsRole::server);
-    if (!secured) co_return secured.error();
+    CO_TRY_ASSIGN(auto context, make_tls_context(*hub_->options.tls));
+    CO_TRY(co_await channel->secure(std::move(context), TlsRole::server));
   }
-  auto frame = co_await channel->read();
-  if (!frame) co_return frame.error();
-  if (frame->kind != wire::FrameKind::hello) co_return make_error(Errc::malformed, "a connection without a hello");
-  auto hello = wire::decode_hello(frame->content);
+  CO_TRY_ASSIGN(auto frame, co_await channel->read());
+  if (frame.kind != wire::FrameKind::hello) co_return make_error(Errc::malformed, "a connection without a hello");
+  auto hello = wire::decode_hello(frame.content);
   if (!hello) co_return hello.error();
   const bool hides = hub_->options.hides_incarnation && hello->to != hub_->self;
   const std::string& id = hub_->self.name();  // "name/incarnation"
   const NodeId shown(hides ? id.substr(0, id.rfind('/')) : id);
-  const auto welcome = wire::answer(*hello, hub_->options.group, shown);
-  if (!welcome) co_return welcome.error();
+  CO_TRY_ASSIGN(const auto welcome, wire::answer(*hello, hub_->options.group, shown));
   if (hides && hello->purpose != wire::Purpose::requests) {
     co_return make_error(Errc::incompatible, "messages and snapshots must name the member that they are for");
   }
   if (hub_->options.tls) {
-    const auto verified = verify_member(channel->tls(), *hub_->options.tls, hello->from);
-    if (!verified) co_return verified.error();
+    CO_TRY(verify_member(channel->tls(), *hub_->options.tls, hello->from));
   }
-  auto welcoming = channel->write(wire::encode(*welcome));
-  auto welcomed = co_await std::move(welcoming);
-  if (!welcomed) co_return welcomed.error();
+  auto welcoming = channel->write(wire::encode(welcome));
+  CO_TRY(co_await std::move(welcoming));
   channel->expires_never();
   co_return hello;
 }
@@ -209,13 +202,12 @@ awaitable<Result<void>> Server::receive_messages(ChannelPtr channel, wire::Hello
 
 Result<void> Server::take_message(const wire::Frame& frame, const NodeId& from) {
   if (frame.kind != wire::FrameKind::message) return make_error(Errc::malformed, "a frame that is no message");
-  auto message = wire::decode_message(frame.content, frame.owner);
-  if (!message) return message.error();
-  if (message->from != from || message->to != hub_->self) {
-    return make_error(Errc::incompatible, "a message from '" + message->from.name() + "' to '" + message->to.name() +
+  TRY_ASSIGN(auto message, wire::decode_message(frame.content, frame.owner));
+  if (message.from != from || message.to != hub_->self) {
+    return make_error(Errc::incompatible, "a message from '" + message.from.name() + "' to '" + message.to.name() +
                                               "' on a connection from '" + from.name() + "'");
   }
-  if (hub_->handler != nullptr) hub_->handler->on_message(std::move(*message));
+  if (hub_->handler != nullptr) hub_->handler->on_message(std::move(message));
   return {};
 }
 
@@ -230,14 +222,12 @@ void Server::leave(const ChannelPtr& channel, const NodeId& from, const Result<v
 awaitable<Result<void>> Server::answer_requests(ChannelPtr channel, wire::Hello hello) {
   for (;;) {
     channel->expires_after(max_idle_time, "idle");
-    auto frame = co_await channel->read();
-    if (!frame) co_return frame.error();
-    if (frame->kind != wire::FrameKind::request) co_return make_error(Errc::malformed, "a frame that is no request");
+    CO_TRY_ASSIGN(auto frame, co_await channel->read());
+    if (frame.kind != wire::FrameKind::request) co_return make_error(Errc::malformed, "a frame that is no request");
     channel->expires_never();
-    auto answer = co_await answer_request(std::move(*frame), hello.from);
+    auto answer = co_await answer_request(std::move(frame), hello.from);
     channel->expires_after(answer_write_time, "the answer is not taken");
-    auto written = co_await channel->write(std::move(answer));
-    if (!written) co_return written;
+    CO_TRY(co_await channel->write(std::move(answer)));
   }
 }
 

@@ -8,6 +8,7 @@
 #include "async/token_bucket.hpp"
 #include "async/work_and_rest.hpp"
 #include "bytes.hpp"
+#include "net/try.hpp"
 #include "wire/message_codec.hpp"
 
 namespace consensus::tcp {
@@ -61,16 +62,13 @@ class Sender {
     allow(hub_->options.snapshot_stall);
     auto offering = channel_->write(wire::make_frame(FrameKind::offer, manifest));
     auto offered = co_await std::move(offering);
-    auto started = co_await wait_for_progress();
-    if (!started) co_return started.error();
-    auto sent = co_await send_chunks();
-    if (!sent) co_return sent.error();
+    CO_TRY(co_await wait_for_progress());
+    CO_TRY(co_await send_chunks());
     allow(hub_->options.install_timeout);
     auto completing = channel_->write(wire::encode(message, FrameKind::complete));
     auto completed = co_await std::move(completing);
-    auto frame = co_await channel_->read();
-    if (!frame) co_return frame.error();
-    if (frame->kind != FrameKind::installed) co_return unexpected(*frame);
+    CO_TRY_ASSIGN(auto frame, co_await channel_->read());
+    if (frame.kind != FrameKind::installed) co_return unexpected(frame);
     co_return Result<void>();
   }
 
@@ -80,9 +78,8 @@ class Sender {
   // The other side's answer tells more than our failure to write to it.
   awaitable<Result<void>> wait_for_progress() {
     const auto frame = co_await channel_->read();
-    const auto next = read_progress(frame, chunks_);
-    if (!next) co_return next.error();
-    stored_ = *next;
+    CO_TRY_ASSIGN(const auto next, read_progress(frame, chunks_));
+    stored_ = next;
     allow(hub_->options.snapshot_stall);
     co_return Result<void>();
   }
@@ -91,13 +88,11 @@ class Sender {
     std::uint32_t number = stored_;
     while (stored_ < chunks_) {
       if (number == chunks_ || number - stored_ >= (others_ == async::Others::idle ? max_chunks_ahead : 1)) {
-        auto waited = co_await wait_for_progress();
-        if (!waited) co_return waited.error();
+        CO_TRY(co_await wait_for_progress());
         if (stored_ > number) co_return make_error(Errc::malformed, "progress beyond what was sent");
         continue;
       }
-      auto sent = co_await send_chunk(number);
-      if (!sent) co_return sent.error();
+      CO_TRY(co_await send_chunk(number));
       ++number;
     }
     co_return Result<void>();
@@ -165,21 +160,16 @@ class Receiver {
       : hub_(std::move(hub)), channel_(std::move(channel)), from_(std::move(from)) {}
 
   awaitable<Result<void>> run() {
-    auto begun = co_await begin();
-    if (!begun) co_return begun;
+    CO_TRY(co_await begin());
     for (;;) {
       allow();
       auto writing = channel_->write(progress_frame(receiver_->next_chunk()));
-      auto written = co_await std::move(writing);
-      if (!written) co_return written;
-      auto frame = co_await channel_->read();
-      if (!frame) co_return frame.error();
-      if (frame->kind == FrameKind::complete) {
-        auto completed = co_await complete(std::move(*frame));
-        co_return completed;
+      CO_TRY(co_await std::move(writing));
+      CO_TRY_ASSIGN(auto frame, co_await channel_->read());
+      if (frame.kind == FrameKind::complete) {
+        co_return co_await complete(std::move(frame));
       }
-      auto stored = co_await store(std::move(*frame));
-      if (!stored) co_return stored;
+      CO_TRY(co_await store(std::move(frame)));
     }
   }
 
@@ -188,17 +178,14 @@ class Receiver {
 
   awaitable<Result<void>> begin() {
     allow();
-    auto frame = co_await channel_->read();
-    if (!frame) co_return frame.error();
-    if (frame->kind != FrameKind::offer) co_return unexpected(*frame);
-    auto manifest = decode_manifest(frame->content);
-    if (!manifest) co_return manifest.error();
+    CO_TRY_ASSIGN(auto frame, co_await channel_->read());
+    if (frame.kind != FrameKind::offer) co_return unexpected(frame);
+    CO_TRY_ASSIGN(auto manifest, decode_manifest(frame.content));
     channel_->expires_never();
     if (hub_->handler == nullptr) co_return make_error(Errc::stopped, "");
-    auto calling = hub_->tasks.call(hub_->handler->on_snapshot(from_, std::move(*manifest)));
-    auto receiver = co_await std::move(calling);
-    if (!receiver) co_return receiver.error();
-    receiver_ = std::move(*receiver);
+    auto calling = hub_->tasks.call(hub_->handler->on_snapshot(from_, std::move(manifest)));
+    CO_TRY_ASSIGN(auto receiver, co_await std::move(calling));
+    receiver_ = std::move(receiver);
     co_return Result<void>();
   }
 
@@ -217,16 +204,14 @@ class Receiver {
   }
 
   awaitable<Result<void>> complete(wire::Frame frame) {
-    auto message = wire::decode_message(frame.content, frame.owner);
-    if (!message) co_return message.error();
-    if (message->from != from_ || message->to != hub_->self) {
+    CO_TRY_ASSIGN(auto message, wire::decode_message(frame.content, frame.owner));
+    if (message.from != from_ || message.to != hub_->self) {
       co_return make_error(Errc::incompatible, "the snapshot's message is not for this member");
     }
     channel_->expires_never();
     if (hub_->handler == nullptr) co_return make_error(Errc::stopped, "");
-    auto calling = hub_->tasks.call(hub_->handler->on_snapshot_complete(receiver_, std::move(*message)));
-    auto installed = co_await std::move(calling);
-    if (!installed) co_return installed;
+    auto calling = hub_->tasks.call(hub_->handler->on_snapshot_complete(receiver_, std::move(message)));
+    CO_TRY(co_await std::move(calling));
     auto answering = channel_->write_last(wire::make_frame(FrameKind::installed, ""));
     co_await std::move(answering);
     co_return Result<void>();
@@ -244,14 +229,12 @@ awaitable<Result<void>> send_snapshot(std::shared_ptr<Hub> hub, std::shared_ptr<
                                       std::shared_ptr<SnapshotReader> reader, Message message,
                                       std::uint64_t bytes_per_second) {
   Sender sender(std::move(hub), std::move(channel), std::move(reader), bytes_per_second);
-  auto sent = co_await sender.run(std::move(message));
-  co_return sent;
+  co_return co_await sender.run(std::move(message));
 }
 
 awaitable<Result<void>> receive_snapshot(std::shared_ptr<Hub> hub, std::shared_ptr<Channel> channel, NodeId from) {
   Receiver receiver(std::move(hub), std::move(channel), std::move(from));
-  auto received = co_await receiver.run();
-  co_return received;
+  co_return co_await receiver.run();
 }
 
 }  // namespace consensus::tcp

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "net/try.hpp"
 #include "tcp/address.hpp"
 #include "tcp/hub.hpp"
 #include "tcp/peer_link.hpp"
@@ -74,8 +75,7 @@ awaitable<Result<void>> TcpTransport::start(TransportHandler& handler, NodeId se
     if (!context) co_return make_error(Errc::invalid_argument, context.error().context);
   }
   if (!hub.options.address.empty()) {
-    const auto address = tcp::parse_address(hub.options.address);
-    if (!address) co_return address.error();
+    CO_TRY(tcp::parse_address(hub.options.address));
   }
   const std::weak_ptr<Parts> weak = parts;
   const auto on_caller = [weak](const Member& caller) {
@@ -135,18 +135,16 @@ awaitable<Result<void>> TcpTransport::send_snapshot(std::shared_ptr<SnapshotRead
   const tcp::PeerLink* const link = parts->link_to(message.to);
   if (link == nullptr) co_return make_error(Errc::not_member, "'" + message.to.name() + "' is no peer");
   tcp::Destination destination{.purpose = wire::Purpose::snapshot, .address = link->address(), .member = message.to};
-  auto opened = co_await tcp::open_channel(parts->hub, std::move(destination), parts->hub->options.connect_timeout);
-  if (!opened) co_return opened.error();
-  auto sent = co_await tcp::send_snapshot(parts->hub, std::move(*opened), std::move(reader), std::move(message),
-                                          bytes_per_second);
-  co_return sent;
+  CO_TRY_ASSIGN(auto opened,
+                co_await tcp::open_channel(parts->hub, std::move(destination), parts->hub->options.connect_timeout));
+  co_return co_await tcp::send_snapshot(parts->hub, std::move(opened), std::move(reader), std::move(message),
+                                        bytes_per_second);
 }
 
 awaitable<Result<std::string>> TcpTransport::request(std::string address, std::string request, Duration timeout) {
   const auto parts = parts_;
   const async::Tasks::Guest guest(parts->hub->tasks);
-  auto answer = co_await parts->requests->request(std::move(address), std::move(request), timeout);
-  co_return answer;
+  co_return co_await parts->requests->request(std::move(address), std::move(request), timeout);
 }
 
 awaitable<void> TcpTransport::stop() {

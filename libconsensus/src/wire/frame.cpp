@@ -5,6 +5,8 @@
 #include <cstring>
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace consensus::wire {
 namespace {
 
@@ -106,9 +108,8 @@ Result<std::optional<Frame>> FrameReader::next() {
     if (large_received_ < large_size_) return std::optional<Frame>();
     const std::string_view bytes(large_.get(), large_size_);
     large_size_ = 0;
-    auto frame = read_frame(bytes, std::exchange(large_, nullptr));
-    if (!frame) return frame.error();
-    return std::optional<Frame>(std::move(*frame));
+    TRY_ASSIGN(auto frame, read_frame(bytes, std::exchange(large_, nullptr)));
+    return std::optional<Frame>(std::move(frame));
   }
   const std::string_view bytes(buffer_.data() + begin_, end_ - begin_);
   if (bytes.size() < frame_head_size) return std::optional<Frame>();
@@ -124,9 +125,8 @@ Result<std::optional<Frame>> FrameReader::next() {
     return std::optional<Frame>();
   }
   begin_ += whole;
-  auto frame = read_frame(bytes.substr(0, whole), nullptr);
-  if (!frame) return frame.error();
-  return std::optional<Frame>(std::move(*frame));
+  TRY_ASSIGN(auto frame, read_frame(bytes.substr(0, whole), nullptr));
+  return std::optional<Frame>(std::move(frame));
 }
 
 void FrameReader::begin_large(std::size_t size) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/try.hpp"
 #include "net/url.hpp"
 
 namespace kvstore::consul {
@@ -52,10 +53,9 @@ Result<std::unique_ptr<Agent>> Agent::make(ConsulOptions options) {
   }
   const auto security =
       options.scheme == ConsulScheme::https ? http_client::Security::tls : http_client::Security::none;
-  auto server = http_client::make_server(url->address(default_port), security, options.tls);
-  if (!server) return server.error();
-  server->socket_path = std::move(socket_path);
-  http_client::ClientOptions client{std::move(*server), options.max_answer_bytes, options.max_idle_connections,
+  TRY_ASSIGN(auto server, http_client::make_server(url->address(default_port), security, options.tls));
+  server.socket_path = std::move(socket_path);
+  http_client::ClientOptions client{std::move(server), options.max_answer_bytes, options.max_idle_connections,
                                     options.max_calls};
   return std::unique_ptr<Agent>(new Agent(std::move(options), std::move(url->path), std::move(client)));
 }

@@ -5,6 +5,7 @@
 
 #include "consul/agent.hpp"
 #include "consul/store.hpp"
+#include "net/try.hpp"
 
 namespace kvstore {
 
@@ -20,15 +21,13 @@ ConsulOptions without_datacenter(ConsulOptions options) {
 }  // namespace
 
 Result<std::shared_ptr<KvStore>> make_consul_store(ConsulOptions options) {
-  auto agent = consul::Agent::make(std::move(options));
-  if (!agent) return agent.error();
-  return std::shared_ptr<KvStore>(std::make_shared<consul::Store>(std::move(*agent)));
+  TRY_ASSIGN(auto agent, consul::Agent::make(std::move(options)));
+  return std::shared_ptr<KvStore>(std::make_shared<consul::Store>(std::move(agent)));
 }
 
 awaitable<Result<std::vector<std::string>>> consul_datacenters(ConsulOptions options, Deadline deadline) {
   ConsulDatacenters all(std::move(options));
-  auto names = co_await all.names(deadline);
-  co_return names;
+  co_return co_await all.names(deadline);
 }
 
 ConsulDatacenters::ConsulDatacenters(ConsulOptions options) : options_(without_datacenter(std::move(options))) {}
@@ -37,18 +36,16 @@ ConsulDatacenters::~ConsulDatacenters() = default;
 
 awaitable<Result<std::vector<std::string>>> ConsulDatacenters::names(Deadline deadline) {
   if (!agent_) {
-    auto agent = consul::Agent::make(options_);
-    if (!agent) co_return agent.error();
-    agent_ = std::move(*agent);
+    CO_TRY_ASSIGN(auto agent, consul::Agent::make(options_));
+    agent_ = std::move(agent);
   }
   constexpr std::string_view what = "list of datacenters";
   consul::Call call{.path = "/v1/catalog/datacenters"};
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  if (response->status != 200) {
-    co_return agent_->error(Errc::protocol_error, what, "HTTP " + std::to_string(response->status));
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
+  if (response.status != 200) {
+    co_return agent_->error(Errc::protocol_error, what, "HTTP " + std::to_string(response.status));
   }
-  auto listed = consul::decode_datacenters(response->body);
+  auto listed = consul::decode_datacenters(response.body);
   if (!listed) co_return agent_->with_name(listed.error(), what);
   co_return listed;
 }
@@ -66,7 +63,7 @@ awaitable<Result<std::vector<std::shared_ptr<KvStore>>>> ConsulDatacenters::stor
   auto listed = co_await names(deadline);
   if (!listed && stores_.empty()) co_return listed.error();
   if (listed) {
-    if (auto kept = keep(*listed); !kept) co_return kept.error();
+    CO_TRY(keep(*listed));
   }
   std::vector<std::shared_ptr<KvStore>> stores;
   for (const auto& each : stores_) stores.push_back(each.second);
@@ -76,9 +73,8 @@ awaitable<Result<std::vector<std::shared_ptr<KvStore>>>> ConsulDatacenters::stor
 Result<void> ConsulDatacenters::keep(const std::vector<std::string>& datacenters) {
   std::map<std::string, std::shared_ptr<KvStore>> current;
   for (const std::string& name : datacenters) {
-    auto one = store(name);
-    if (!one) return one.error();
-    current.emplace(name, std::move(*one));
+    TRY_ASSIGN(auto one, store(name));
+    current.emplace(name, std::move(one));
   }
   stores_ = std::move(current);
   return {};

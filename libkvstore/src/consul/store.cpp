@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "folder.hpp"
+#include "net/try.hpp"
 
 namespace kvstore::consul {
 namespace {
@@ -64,11 +65,10 @@ awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
     call.method = "PUT";
     call.body = encode_reading(Reading::one, key);
   }
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
   // A transaction that reads is refused for one reason only.
-  if (response->status == 404 || response->status == 409) co_return agent_->error(Errc::not_found, what, "");
-  auto entries = by_path ? decode_entries(response->body) : decode_results(response->body);
+  if (response.status == 404 || response.status == 409) co_return agent_->error(Errc::not_found, what, "");
+  auto entries = by_path ? decode_entries(response.body) : decode_results(response.body);
   if (!entries) co_return agent_->with_name(entries.error(), what);
   if (!by_path && entries->empty()) co_return agent_->error(Errc::not_found, what, "");
   if (entries->size() != 1 || entries->front().key != key) {
@@ -92,14 +92,13 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
     call.method = "PUT";
     call.body = encode_reading(Reading::tree, bare);
   }
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  if (response->status == 404) co_return std::vector<Entry>();
-  if (response->status == 409) {
-    const Refusal refusal = decode_refusal(response->body);
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
+  if (response.status == 404) co_return std::vector<Entry>();
+  if (response.status == 409) {
+    const Refusal refusal = decode_refusal(response.body);
     co_return agent_->error(refusal.code, what, refusal.text);
   }
-  auto entries = by_path ? decode_entries(response->body) : decode_results(response->body);
+  auto entries = by_path ? decode_entries(response.body) : decode_results(response.body);
   if (!entries) co_return agent_->with_name(entries.error(), what);
   // Consul lists by prefix: "a" gives "ab" too.
   std::erase_if(*entries, [bare](const Entry& entry) { return !is_in_folder(entry.key, bare); });
@@ -111,8 +110,7 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
 awaitable<Result<void>> Store::commit_one(Operation operation, std::string_view what, Deadline deadline) {
   if (!fits_into_path(key_of(operation))) {
     Transaction alone{std::move(operation)};
-    auto committed = co_await commit(std::move(alone), what, deadline);
-    co_return committed;
+    co_return co_await commit(std::move(alone), what, deadline);
   }
   const std::string path = path_of(key_of(operation));
   Call call{.method = "DELETE", .path = path, .effect = Effect::write};
@@ -125,11 +123,10 @@ awaitable<Result<void>> Store::commit_one(Operation operation, std::string_view 
     call.query = condition(std::get<Delete>(operation).expected);
   }
   const bool is_conditional = !call.query.empty();
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  const std::string answer = one_line(response->body);
-  if (response->status == 200 && answer == "true") co_return Result<void>();
-  if (response->status == 200 && answer == "false" && is_conditional) {
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
+  const std::string answer = one_line(response.body);
+  if (response.status == 200 && answer == "true") co_return Result<void>();
+  if (response.status == 200 && answer == "false" && is_conditional) {
     co_return agent_->error(Errc::conflict, what, "");
   }
   co_return agent_->error(Errc::outcome_unknown, what, "unexpected answer '" + answer + "'");
@@ -138,17 +135,16 @@ awaitable<Result<void>> Store::commit_one(Operation operation, std::string_view 
 awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view what, Deadline deadline) {
   Call call{.method = "PUT", .path = transaction_path, .body = encode_transaction(transaction)};
   call.effect = Effect::write;
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  if (response->status == 409) {
-    const Refusal refusal = decode_refusal(response->body);
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
+  if (response.status == 409) {
+    const Refusal refusal = decode_refusal(response.body);
     co_return agent_->error(refusal.code, what, refusal.text);
   }
-  if (response->status != 200) {
-    co_return agent_->error(Errc::protocol_error, what, "HTTP " + std::to_string(response->status));
+  if (response.status != 200) {
+    co_return agent_->error(Errc::protocol_error, what, "HTTP " + std::to_string(response.status));
   }
-  if (!is_committed(response->body)) {
-    co_return agent_->error(Errc::outcome_unknown, what, "unexpected answer '" + one_line(response->body) + "'");
+  if (!is_committed(response.body)) {
+    co_return agent_->error(Errc::outcome_unknown, what, "unexpected answer '" + one_line(response.body) + "'");
   }
   co_return Result<void>();
 }
@@ -160,10 +156,9 @@ awaitable<Result<void>> Store::check_writable(std::string key, Deadline deadline
   constexpr Version never{std::numeric_limits<std::int64_t>::max()};
   const Transaction harmless{Delete{std::move(key), never}};
   Call call{.method = "PUT", .path = transaction_path, .body = encode_transaction(harmless)};
-  const auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  if (response->status == 200) co_return Result<void>();
-  const Refusal refusal = decode_refusal(response->body);
+  CO_TRY_ASSIGN(const auto response, co_await agent_->ask(std::move(call), what, deadline));
+  if (response.status == 200) co_return Result<void>();
+  const Refusal refusal = decode_refusal(response.body);
   co_return refusal.code == Errc::conflict ? Result<void>() : agent_->error(refusal.code, what, refusal.text);
 }
 
@@ -180,9 +175,8 @@ awaitable<Result<Revision>> Store::watch(std::string folder, Revision seen, Dead
     call.query.emplace_back("index", std::to_string(static_cast<std::uint64_t>(seen)));
     call.query.emplace_back("wait", std::to_string(wait) + "ms");
   }
-  auto response = co_await agent_->ask(std::move(call), what, deadline);
-  if (!response) co_return response.error();
-  const auto revision = revision_in(*response);
+  CO_TRY_ASSIGN(auto response, co_await agent_->ask(std::move(call), what, deadline));
+  const auto revision = revision_in(response);
   if (!revision) co_return agent_->error(Errc::protocol_error, what, "the answer has no index");
   co_return *revision;
 }

@@ -6,6 +6,7 @@
 
 #include "net/base64.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 #include "net/url.hpp"
 
 namespace kvstore::consul {
@@ -44,10 +45,9 @@ Result<json::value> parse_answer(const std::string& body) {
 }
 
 Result<json::array> parse_array(const std::string& body) {
-  auto document = parse_answer(body);
-  if (!document) return document.error();
-  if (!document->is_array()) return unexpected("it is not a list");
-  return std::move(document->get_array());
+  TRY_ASSIGN(auto document, parse_answer(body));
+  if (!document.is_array()) return unexpected("it is not a list");
+  return std::move(document.get_array());
 }
 
 // 0 if there is none.
@@ -120,21 +120,18 @@ std::string encode_reading(Reading reading, std::string_view key) {
 }
 
 Result<std::vector<Entry>> decode_entries(const std::string& body) {
-  auto items = parse_array(body);
-  if (!items) return items.error();
+  TRY_ASSIGN(auto items, parse_array(body));
   std::vector<Entry> entries;
-  for (const json::value& item : *items) {
-    auto entry = decode_entry(item);
-    if (!entry) return entry.error();
-    entries.push_back(std::move(*entry));
+  for (const json::value& item : items) {
+    TRY_ASSIGN(auto entry, decode_entry(item));
+    entries.push_back(std::move(entry));
   }
   return entries;
 }
 
 Result<std::vector<Entry>> decode_results(const std::string& body) {
-  const auto document = parse_answer(body);
-  if (!document) return document.error();
-  const json::object* object = document->if_object();
+  TRY_ASSIGN(const auto document, parse_answer(body));
+  const json::object* object = document.if_object();
   const json::value* results = object != nullptr ? object->if_contains("Results") : nullptr;
   if (results == nullptr || !(results->is_array() || results->is_null())) return unexpected("it has no results");
   std::vector<Entry> entries;
@@ -142,18 +139,16 @@ Result<std::vector<Entry>> decode_results(const std::string& body) {
   for (const json::value& item : results->get_array()) {
     const json::value* kv = item.is_object() ? item.get_object().if_contains("KV") : nullptr;
     if (kv == nullptr) return unexpected("a result is not an entry");
-    auto entry = decode_entry(*kv);
-    if (!entry) return entry.error();
-    entries.push_back(std::move(*entry));
+    TRY_ASSIGN(auto entry, decode_entry(*kv));
+    entries.push_back(std::move(entry));
   }
   return entries;
 }
 
 Result<std::vector<std::string>> decode_datacenters(const std::string& body) {
-  auto items = parse_array(body);
-  if (!items) return items.error();
+  TRY_ASSIGN(auto items, parse_array(body));
   std::vector<std::string> names;
-  for (const json::value& item : *items) {
+  for (const json::value& item : items) {
     if (!item.is_string()) return unexpected("a datacenter is not a name");
     names.emplace_back(item.get_string());
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "http/server.hpp"
+#include "net/try.hpp"
 #include "net/url.hpp"
 
 namespace kvstore::etcd {
@@ -46,10 +47,9 @@ Result<std::unique_ptr<Gateway>> Gateway::make(EtcdOptions options) {
   if (options.endpoints.empty()) return make_error(Errc::invalid_argument, "etcd has no endpoint");
   std::vector<Member> members;
   for (const std::string& endpoint : options.endpoints) {
-    auto server = make_server(endpoint, options.tls);
-    if (!server) return server.error();
-    std::string name = server->address.text();
-    http_client::ClientOptions client{std::move(*server), options.max_answer_bytes, options.max_idle_connections,
+    TRY_ASSIGN(auto server, make_server(endpoint, options.tls));
+    std::string name = server.address.text();
+    http_client::ClientOptions client{std::move(server), options.max_answer_bytes, options.max_idle_connections,
                                       options.max_calls};
     members.push_back({std::move(name), std::make_unique<http_client::Client>(std::move(client))});
   }

@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "folder.hpp"
+#include "net/try.hpp"
 
 namespace kvstore {
 
 Result<std::shared_ptr<KvStore>> make_etcd_store(EtcdOptions options) {
-  auto gateway = etcd::Gateway::make(std::move(options));
-  if (!gateway) return gateway.error();
-  return std::shared_ptr<KvStore>(std::make_shared<etcd::Store>(std::move(*gateway)));
+  TRY_ASSIGN(auto gateway, etcd::Gateway::make(std::move(options)));
+  return std::shared_ptr<KvStore>(std::make_shared<etcd::Store>(std::move(gateway)));
 }
 
 }  // namespace kvstore
@@ -46,9 +46,8 @@ Revision revision_of(const TransactionAnswer& summary) {
 
 awaitable<Result<TransactionAnswer>> Store::read(std::string body, std::string_view what, Deadline deadline) {
   Call call{.path = "kv/txn", .body = std::move(body)};
-  auto answer = co_await gateway_->ask(std::move(call), what, deadline);
-  if (!answer) co_return answer.error();
-  auto decoded = decode_transaction(*answer);
+  CO_TRY_ASSIGN(auto answer, co_await gateway_->ask(std::move(call), what, deadline));
+  auto decoded = decode_transaction(answer);
   if (!decoded) co_return gateway_->with_name(decoded.error(), what);
   co_return decoded;
 }
@@ -57,10 +56,9 @@ awaitable<Result<Entry>> Store::get(std::string key, Deadline deadline) {
   if (auto valid = check_key(key); !valid) co_return gateway_->with_name(valid.error(), "get");
   const std::string what = "get " + key;
   std::string body = encode_get(key);
-  auto answer = co_await read(std::move(body), what, deadline);
-  if (!answer) co_return answer.error();
-  if (answer->entries.empty()) co_return gateway_->with_name(make_error(Errc::not_found, ""), what);
-  co_return std::move(answer->entries.front());
+  CO_TRY_ASSIGN(auto answer, co_await read(std::move(body), what, deadline));
+  if (answer.entries.empty()) co_return gateway_->with_name(make_error(Errc::not_found, ""), what);
+  co_return std::move(answer.entries.front());
 }
 
 awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline deadline) {
@@ -68,18 +66,16 @@ awaitable<Result<std::vector<Entry>>> Store::list(std::string folder, Deadline d
   if (auto valid = check_key(bare); !valid && !folder.empty()) co_return gateway_->with_name(valid.error(), "list");
   const std::string what = "list " + std::string(bare);
   std::string body = encode_list(bare);
-  auto answer = co_await read(std::move(body), what, deadline);
-  if (!answer) co_return answer.error();
-  co_return std::move(answer->entries);
+  CO_TRY_ASSIGN(auto answer, co_await read(std::move(body), what, deadline));
+  co_return std::move(answer.entries);
 }
 
 // Again after a refusal only, which wrote nothing, and at most once for each conditional removal.
 awaitable<Result<void>> Store::commit(Transaction transaction, std::string_view what, Deadline deadline) {
   while (true) {
     Call call{.path = "kv/txn", .body = encode_transaction(transaction), .effect = Effect::write};
-    auto answer = co_await gateway_->ask(std::move(call), what, deadline);
-    if (!answer) co_return answer.error();
-    const auto decoded = decode_transaction(*answer);
+    CO_TRY_ASSIGN(auto answer, co_await gateway_->ask(std::move(call), what, deadline));
+    const auto decoded = decode_transaction(answer);
     if (!decoded) {
       const Error unclear = make_error(Errc::outcome_unknown, decoded.error().context);
       co_return gateway_->with_name(unclear, what);
@@ -95,8 +91,7 @@ awaitable<Result<void>> Store::check_writable(std::string key, Deadline deadline
   if (auto valid = check_key(key); !valid) co_return gateway_->with_name(valid.error(), "write check");
   const std::string what = "write check of " + key;
   std::string body = encode_write_check(key);
-  const auto answer = co_await read(std::move(body), what, deadline);
-  if (!answer) co_return answer.error();
+  CO_TRY(co_await read(std::move(body), what, deadline));
   co_return Result<void>();
 }
 
@@ -107,10 +102,9 @@ awaitable<Result<Revision>> Store::watch(std::string folder, Revision seen, Dead
   const std::string what = "watch " + std::string(bare);
   while (true) {
     std::string request = encode_summary(bare);
-    const auto summary = co_await read(std::move(request), what, deadline);
-    if (!summary) co_return summary.error();
-    if (const Revision now = revision_of(*summary); now != seen) co_return now;
-    const std::uint64_t first = summary->revision + 1;
+    CO_TRY_ASSIGN(const auto summary, co_await read(std::move(request), what, deadline));
+    if (const Revision now = revision_of(summary); now != seen) co_return now;
+    const std::uint64_t first = summary.revision + 1;
     const auto progress = std::make_shared<WatchProgress>();
     Call call{.path = "watch", .body = encode_watch(bare, first)};
     call.is_enough = [progress, first](std::string_view body) {

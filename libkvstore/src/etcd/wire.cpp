@@ -7,6 +7,7 @@
 
 #include "net/base64.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::etcd {
@@ -227,13 +228,11 @@ std::string encode_watch(std::string_view folder, std::uint64_t first_revision) 
 }
 
 Result<TransactionAnswer> decode_transaction(const std::string& body) {
-  const auto document = parse_object(body);
-  if (!document) return document.error();
-  const json::object* header = object_in(*document, "header");
+  TRY_ASSIGN(const auto document, parse_object(body));
+  const json::object* header = object_in(document, "header");
   if (header == nullptr) return unexpected("it has no header");
-  TransactionAnswer answer{.has_succeeded = is_true(*document, "succeeded"),
-                           .revision = number_in(*header, "revision")};
-  const json::array* responses = array_in(*document, "responses");
+  TransactionAnswer answer{.has_succeeded = is_true(document, "succeeded"), .revision = number_in(*header, "revision")};
+  const json::array* responses = array_in(document, "responses");
   if (responses == nullptr) return answer;
   for (const json::value& response : *responses) {
     const json::object* range = response.is_object() ? object_in(response.get_object(), "response_range") : nullptr;
@@ -241,18 +240,16 @@ Result<TransactionAnswer> decode_transaction(const std::string& body) {
     if (pairs == nullptr) continue;
     answer.count += number_in(*range, "count");
     for (const json::value& pair : *pairs) {
-      auto entry = decode_entry(pair);
-      if (!entry) return entry.error();
-      answer.entries.push_back(std::move(*entry));
+      TRY_ASSIGN(auto entry, decode_entry(pair));
+      answer.entries.push_back(std::move(entry));
     }
   }
   return answer;
 }
 
 Result<std::string> decode_token(const std::string& body) {
-  const auto document = parse_object(body);
-  if (!document) return document.error();
-  auto token = text_in(*document, "token");
+  TRY_ASSIGN(const auto document, parse_object(body));
+  auto token = text_in(document, "token");
   if (token.empty()) return unexpected("it has no token");
   return token;
 }

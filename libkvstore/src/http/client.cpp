@@ -98,8 +98,7 @@ awaitable<Result<HttpResponse>> exchange_on(HttpConnection& connection, const Ex
 awaitable<Result<HttpResponse>> connect_and_exchange(HttpConnection& connection, const Exchange& wanted) {
   const auto failure = co_await connection.connect(wanted.deadline);
   if (failure) co_return describe(*failure, connection.server().address.host);
-  auto response = co_await exchange_on(connection, wanted);
-  co_return response;
+  co_return co_await exchange_on(connection, wanted);
 }
 
 // Counts one call while it lives, which may be longer than the client does: a call that its execution context abandons
@@ -148,8 +147,7 @@ awaitable<Result<HttpResponse>> Client::exchange(net::HttpRequest request, Effec
     const bool was_closed = !response && response.error().code == make_error_code(Errc::connection_lost);
     if (!was_closed) co_return response;
   }
-  auto response = co_await exchange_on_new(request, effect, deadline);
-  co_return response;
+  co_return co_await exchange_on_new(request, effect, deadline);
 }
 
 awaitable<Result<HttpResponse>> Client::exchange_on_new(const net::HttpRequest& request, Effect effect,

@@ -13,6 +13,7 @@
 
 #include "http/server.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 #include "net/url.hpp"
 #include "one_line.hpp"
 
@@ -79,9 +80,8 @@ Result<std::unique_ptr<ApiClient>> ApiClient::make(const KubernetesOptions& opti
   }
   const bool is_plain = url->scheme == net::Url::Scheme::http;
   const auto security = is_plain ? http_client::Security::none : http_client::Security::tls;
-  auto server = http_client::make_server(url->address(is_plain ? 80 : 443), security, options.tls);
-  if (!server) return server.error();
-  return std::make_unique<ApiClient>(std::move(*server), is_plain ? "" : options.token_file);
+  TRY_ASSIGN(auto server, http_client::make_server(url->address(is_plain ? 80 : 443), security, options.tls));
+  return std::make_unique<ApiClient>(std::move(server), is_plain ? "" : options.token_file);
 }
 
 ApiClient::ApiClient(net::HttpServer server, std::string token_file)
@@ -109,16 +109,14 @@ asio::awaitable<Result<json::value>> ApiClient::call(net::HttpRequest request, E
   request.set("Accept", "application/json");
   request.set("Content-Type", "application/json");
   while (true) {
-    const auto bearer = token(Token::cached);
-    if (!bearer) co_return bearer.error();
-    if (!bearer->empty()) request.set("Authorization", "Bearer " + *bearer);
-    const auto response = co_await client_.exchange(request, effect, deadline);
-    if (!response) co_return response.error();
-    if (response->status == 401) {
-      if (const auto fresh = token(Token::fresh); fresh && *fresh != *bearer) continue;
+    CO_TRY_ASSIGN(const auto bearer, token(Token::cached));
+    if (!bearer.empty()) request.set("Authorization", "Bearer " + bearer);
+    CO_TRY_ASSIGN(const auto response, co_await client_.exchange(request, effect, deadline));
+    if (response.status == 401) {
+      if (const auto fresh = token(Token::fresh); fresh && *fresh != bearer) continue;
     }
-    const auto retry_at = steady_clock::now() + retry_after(*response);
-    if (response->status != 429 || retry_at >= deadline) co_return decode_answer(*response, request, effect);
+    const auto retry_at = steady_clock::now() + retry_after(response);
+    if (response.status != 429 || retry_at >= deadline) co_return decode_answer(response, request, effect);
     asio::steady_timer pause(executor, retry_at);
     co_await pause.async_wait(asio::use_awaitable);
   }

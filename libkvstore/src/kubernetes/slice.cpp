@@ -9,6 +9,7 @@
 #include "kvstore/master_layout.hpp"
 #include "kvstore/replica_layout.hpp"
 #include "net/host_port.hpp"
+#include "net/try.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::kubernetes {
@@ -176,9 +177,8 @@ std::string Slice::foreign_endpoints(const json::array& slices) const {
 Result<json::value> Slice::apply(json::value slice, const Transaction& transaction) const {
   std::vector<Entry> current;
   if (!text_at(slice, "/metadata/resourceVersion").empty()) {
-    auto found = entries(slice);
-    if (!found) return found.error();
-    current = std::move(*found);
+    TRY_ASSIGN(auto found, entries(slice));
+    current = std::move(found);
   }
   bool is_guarded = false;
   for (const Operation& operation : transaction) {
@@ -197,7 +197,7 @@ Result<json::value> Slice::apply(json::value slice, const Transaction& transacti
     if (key == first_key()) annotations["orchestrator/epoch"] = std::to_string(write->flags);
   }
   if (!is_guarded) return make_error(Errc::invalid_argument, "a write needs the version of " + first_key());
-  if (auto rendered = render(slice); !rendered) return rendered.error();
+  TRY(render(slice));
   return slice;
 }
 

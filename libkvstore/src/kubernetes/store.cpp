@@ -9,6 +9,7 @@
 #include "folder.hpp"
 #include "kubernetes/api_client.hpp"
 #include "kubernetes/slice.hpp"
+#include "net/try.hpp"
 #include "one_line.hpp"
 
 namespace kvstore::kubernetes {
@@ -110,9 +111,8 @@ Result<Entries> SliceStore::entries_in(const Json& answer, std::string_view fold
   for (const Json& item : is_list ? items->get_array() : boost::json::array(1, answer)) {
     const auto slice = std::ranges::find(slices_, text_at(item, "/metadata/name"), &Slice::name);
     if (slice == slices_.end()) continue;
-    const auto entries = slice->entries(item);
-    if (!entries) return entries.error();
-    std::ranges::copy_if(*entries, std::back_inserter(all),
+    TRY_ASSIGN(const auto entries, slice->entries(item));
+    std::ranges::copy_if(entries, std::back_inserter(all),
                          [&](const Entry& entry) { return is_in_folder(entry.key, folder); });
   }
   return all;
@@ -144,10 +144,9 @@ awaitable<Result<Entries>> SliceStore::list(std::string folder, Deadline deadlin
 }
 
 awaitable<Result<Entry>> SliceStore::get(std::string key, Deadline deadline) {
-  const auto entries = co_await list(key, deadline);
-  if (!entries) co_return entries.error();
-  if (entries->empty() || entries->front().key != key) co_return named("get " + key, make_error(Errc::not_found, ""));
-  co_return entries->front();
+  CO_TRY_ASSIGN(const auto entries, co_await list(key, deadline));
+  if (entries.empty() || entries.front().key != key) co_return named("get " + key, make_error(Errc::not_found, ""));
+  co_return entries.front();
 }
 
 // The slice as the transaction leaves it, with the resourceVersion that was read, or without one if it is new.
@@ -166,19 +165,18 @@ awaitable<Result<SliceStore::Json>> SliceStore::prepare(const Slice& slice, cons
     // The operator can correct the Service, so the publisher should try again.
     if (!current && !is_transient(current.error())) co_return make_error(Errc::store_failed, current.error().context);
   } else if (current) {
-    if (const auto valid = slice.entries(*current); !valid) co_return valid.error();
+    CO_TRY(slice.entries(*current));
   }
   co_return current ? slice.apply(std::move(*current), transaction) : current;
 }
 
 // A PUT without a resourceVersion would overwrite anything; a POST fails if the slice exists.
 awaitable<Result<void>> SliceStore::write(const Slice& slice, const Transaction& transaction, Deadline deadline) {
-  const auto next = co_await prepare(slice, transaction, deadline);
-  if (!next) co_return next.error();
-  const bool is_new = text_at(*next, "/metadata/resourceVersion").empty();
+  CO_TRY_ASSIGN(const auto next, co_await prepare(slice, transaction, deadline));
+  const bool is_new = text_at(next, "/metadata/resourceVersion").empty();
   net::HttpRequest request{.method = is_new ? "POST" : "PUT",
                            .target = is_new ? slices_path_ : slices_path_ + "/" + slice.name(),
-                           .body = boost::json::serialize(*next)};
+                           .body = boost::json::serialize(next)};
   const auto written = co_await api_->call(std::move(request), http_client::Effect::write, deadline);
   if (written) co_return Result<void>();
   co_return is_not_found(written.error()) ? make_error(Errc::conflict, written.error().context) : written.error();
@@ -276,10 +274,9 @@ awaitable<Result<Revision>> SliceStore::watch(std::string folder, Revision seen,
 namespace kvstore {
 
 Result<std::shared_ptr<KvStore>> make_kubernetes_store(const KubernetesOptions& options) {
-  if (auto valid = kubernetes::check_names(options); !valid) return valid.error();
-  auto api = kubernetes::ApiClient::make(options);
-  if (!api) return api.error();
-  return std::shared_ptr<KvStore>(std::make_shared<kubernetes::SliceStore>(options, std::move(*api)));
+  TRY(kubernetes::check_names(options));
+  TRY_ASSIGN(auto api, kubernetes::ApiClient::make(options));
+  return std::shared_ptr<KvStore>(std::make_shared<kubernetes::SliceStore>(options, std::move(api)));
 }
 
 }  // namespace kvstore

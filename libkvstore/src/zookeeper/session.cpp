@@ -111,8 +111,7 @@ bool Session::is_connected() const {
 
 boost::asio::awaitable<Result<void>> Session::connected(Deadline deadline) {
   std::function<bool()> is_there = [this] { return is_connected(); };
-  const bool in_time = co_await waiting_.wait_until(std::move(is_there), deadline);
-  if (in_time) co_return Result<void>();
+  if (co_await waiting_.wait_until(std::move(is_there), deadline)) co_return Result<void>();
   const std::scoped_lock lock(mutex_);
   const std::string why = trouble_.empty() || handle_ != nullptr ? "no server of the ensemble answers" : trouble_;
   co_return make_error(Errc::connection_failed, why);

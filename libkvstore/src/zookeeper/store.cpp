@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "folder.hpp"
+#include "net/try.hpp"
 #include "zookeeper/writing.hpp"
 
 namespace kvstore::zookeeper {
@@ -91,12 +92,11 @@ awaitable<Result<Nodes>> Store::read(std::vector<std::string> paths, Depth depth
   const std::shared_ptr<Session> session = this->session();
   while (true) {
     if (std::chrono::steady_clock::now() >= deadline) co_return make_error(Errc::timeout, "no answer in time");
-    auto connected = co_await session->connected(deadline);
-    if (!connected) co_return connected.error();
+    CO_TRY(co_await session->connected(deadline));
     const std::shared_ptr<Reading> reading = Reading::start(session, paths, depth);
     std::function<bool()> is_done = [reading] { return reading->is_done(); };
-    const bool in_time = co_await session->waiting().wait_until(std::move(is_done), deadline);
-    if (!in_time) co_return make_error(Errc::timeout, "no answer in time");
+    if (!co_await session->waiting().wait_until(std::move(is_done), deadline))
+      co_return make_error(Errc::timeout, "no answer in time");
     if (reading->error() == ZOK) co_return reading->take_nodes();
     if (!is_connection_trouble(reading->error())) co_return describe(reading->error());
   }
@@ -119,16 +119,14 @@ std::shared_ptr<TreeCache> Store::cache_of(const std::string& path) {
 awaitable<Result<std::shared_ptr<TreeCache>>> Store::synchronized_cache(std::string path, Deadline deadline) {
   const std::shared_ptr<Session> session = this->session();
   while (std::chrono::steady_clock::now() < deadline) {
-    auto connected = co_await session->connected(deadline);
-    if (!connected) co_return connected.error();
+    CO_TRY(co_await session->connected(deadline));
     const std::shared_ptr<TreeCache> cache = cache_of(path);
     cache->synchronize();
     std::function<bool()> is_done = [cache] {
       const auto status = cache->status();
       return status.error != ZOK || status.is_synchronized;
     };
-    const bool in_time = co_await session->waiting().wait_until(std::move(is_done), deadline);
-    if (!in_time) break;
+    if (!co_await session->waiting().wait_until(std::move(is_done), deadline)) break;
     const int code = cache->status().error;
     if (code == ZOK) co_return cache;
     if (!is_connection_trouble(code)) co_return describe(code);
@@ -138,9 +136,8 @@ awaitable<Result<std::shared_ptr<TreeCache>>> Store::synchronized_cache(std::str
 
 awaitable<Result<Nodes>> Store::read_tree(std::string path, Deadline deadline) {
   if (is_watched(path)) {
-    const auto cache = co_await synchronized_cache(std::move(path), deadline);
-    if (!cache) co_return cache.error();
-    co_return *(*cache)->status().nodes;
+    CO_TRY_ASSIGN(const auto cache, co_await synchronized_cache(std::move(path), deadline));
+    co_return *cache->status().nodes;
   }
   // ZooKeeper cannot read a tree at one moment. Two readings that find the same show what was there between them.
   Nodes before;
@@ -210,8 +207,8 @@ awaitable<Result<int>> Store::carry_out(std::vector<Step> steps, Deadline deadli
   const std::shared_ptr<Session> session = this->session();
   const std::shared_ptr<Writing> writing = Writing::start(session, steps, options_.access);
   std::function<bool()> is_done = [writing] { return writing->is_done(); };
-  const bool in_time = co_await session->waiting().wait_until(std::move(is_done), deadline);
-  if (!in_time) co_return make_error(Errc::outcome_unknown, "no answer in time");
+  if (!co_await session->waiting().wait_until(std::move(is_done), deadline))
+    co_return make_error(Errc::outcome_unknown, "no answer in time");
   const int code = writing->error();
   if (writing->was_sent() && is_connection_trouble(code)) co_return make_error(Errc::outcome_unknown, zerror(code));
   if (is_connection_trouble(code)) co_return make_error(Errc::connection_failed, zerror(code));

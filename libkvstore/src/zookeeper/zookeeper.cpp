@@ -5,6 +5,7 @@
 
 #include "folder.hpp"
 #include "net/host_port.hpp"
+#include "net/try.hpp"
 #include "net/url.hpp"
 #include "zookeeper/store.hpp"
 
@@ -41,14 +42,13 @@ Result<std::shared_ptr<KvStore>> make_zookeeper_store(ZooKeeperOptions options) 
   const std::size_t path_begins_at = std::min(given.find('/'), given.size());
   const std::string root(without_trailing_slashes(std::string_view(given).substr(path_begins_at)));
   if (!root.empty()) {
-    if (auto valid = check_key(std::string_view(root).substr(1)); !valid) return valid.error();
+    TRY(check_key(std::string_view(root).substr(1)));
   }
-  auto servers = settle_servers(std::string_view(given).substr(0, path_begins_at));
-  if (!servers) return servers.error();
+  TRY_ASSIGN(auto servers, settle_servers(std::string_view(given).substr(0, path_begins_at)));
   if (options.access != ZooKeeperAccess::open && options.user.empty()) {
     return make_error(Errc::invalid_argument, "ZooKeeper: nodes of an owner take a user");
   }
-  options.servers = std::move(*servers);
+  options.servers = std::move(servers);
   std::string name = "zookeeper " + given;
   return std::shared_ptr<KvStore>(std::make_shared<zookeeper::Store>(std::move(name), root, std::move(options)));
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 #include "topology/detail/instance_name.hpp"
 
@@ -84,11 +85,8 @@ InstanceKey known_key(const InstanceKey& wanted, const Fleet& fleet, const Topol
 }
 
 Result<InstanceKey> instance_key(const http::PathParameters& parameters, const Fleet& fleet, const Topology& topology) {
-  const auto raw = raw_key(parameters);
-  if (!raw) {
-    return raw.error();
-  }
-  return known_key(*raw, fleet, topology);
+  TRY_ASSIGN(const auto raw, raw_key(parameters));
+  return known_key(raw, fleet, topology);
 }
 
 Result<InstanceKey> present_key(const http::PathParameters& parameters, const Fleet& fleet, const Topology& topology) {
@@ -125,13 +123,10 @@ Result<ClusterIndex> find_cluster(const http::PathParameters& parameters, const 
   if (parameters.has("clusterAlias")) {
     return cluster_by_alias(topology, parameters["clusterAlias"]);
   }
-  const auto key = instance_key(parameters, fleet, topology);
-  if (!key) {
-    return key.error();
-  }
-  const auto node = topology.find(*key);
+  TRY_ASSIGN(const auto key, instance_key(parameters, fleet, topology));
+  const auto node = topology.find(key);
   if (!node) {
-    return make_error(Errc::invalid_argument, "Cannot read instance: " + key->to_string());
+    return make_error(Errc::invalid_argument, "Cannot read instance: " + key.to_string());
   }
   return topology.node(*node).cluster;
 }
@@ -176,11 +171,8 @@ topology::Result<std::optional<topology::ClusterIndex>> optional_cluster_index(c
   if (!parameters.has("clusterHint")) {
     return std::optional<topology::ClusterIndex>();
   }
-  const auto index = cluster_index(parameters, fleet, topology);
-  if (!index) {
-    return index.error();
-  }
-  return std::optional(*index);
+  TRY_ASSIGN(const auto index, cluster_index(parameters, fleet, topology));
+  return std::optional(index);
 }
 
 }  // namespace orchestrator::api

@@ -7,6 +7,7 @@
 #include "api/cluster_health.hpp"
 #include "api/readiness_json.hpp"
 #include "net/tasks.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -129,26 +130,20 @@ std::vector<HealthVerdict> judge_clusters(const Call& call, FailoverReadiness::C
 boost::asio::awaitable<topology::Result<FleetHealth>> read_health(const ApiServices& services, HealthQuery query) {
   auto question = query.is_protected_only ? services.readiness.readiness_of_recovered_clusters()
                                           : services.readiness.readiness(query.cluster, query.settings);
-  auto clusters = co_await std::move(question);
-  if (!clusters) {
-    co_return clusters.error();
-  }
+  CO_TRY_ASSIGN(auto clusters, co_await std::move(question));
   const auto ended_changes = services.protection_changes->ended;
   auto health = co_await read_protection(services.operators);
   if (!health) {
     co_return health.error();
   }
-  const auto unlisted = query.cluster ? std::vector<topology::ClusterId>()
-                                      : unlisted_clusters(Call(services), *clusters, health->records);
+  const auto unlisted =
+      query.cluster ? std::vector<topology::ClusterId>() : unlisted_clusters(Call(services), clusters, health->records);
   for (const auto& id : unlisted) {
     std::optional<topology::ClusterId> cluster = id;
-    const auto more = co_await services.readiness.readiness(std::move(cluster), query.settings);
-    if (!more) {
-      co_return more.error();
-    }
-    clusters->insert(clusters->end(), more->begin(), more->end());
+    CO_TRY_ASSIGN(const auto more, co_await services.readiness.readiness(std::move(cluster), query.settings));
+    clusters.insert(clusters.end(), more.begin(), more.end());
   }
-  health->verdicts = judge_clusters(Call(services), std::move(*clusters), health->records);
+  health->verdicts = judge_clusters(Call(services), std::move(clusters), health->records);
   health->may_be_outdated = services.protection_changes->begun != ended_changes;
   co_return health;
 }
@@ -157,8 +152,7 @@ OperatorStore::Outcome<std::vector<state::Answer>> apply_protection_change(const
                                                                            std::vector<state::Command> commands) {
   ++services.protection_changes->begun;
   const auto end = net::on_release([changes = services.protection_changes] { ++changes->ended; });
-  auto applied = co_await services.operators.apply(std::move(commands));
-  co_return applied;
+  co_return co_await services.operators.apply(std::move(commands));
 }
 
 boost::asio::awaitable<std::string> read_health_json(const ApiServices& services, topology::ClusterId cluster) {

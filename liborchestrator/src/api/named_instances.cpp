@@ -76,8 +76,7 @@ asio::awaitable<http::Response> look_up_and_answer(std::shared_ptr<const ApiServ
     // What is found is remembered by the fleet; for the rest the handler says what is wrong.
     [[maybe_unused]] const auto found = co_await services->fleet.resolve(std::move(name));
   }
-  auto response = co_await http::call_handler(*handler, std::move(context));
-  co_return response;
+  co_return co_await http::call_handler(*handler, std::move(context));
 }
 
 }  // namespace

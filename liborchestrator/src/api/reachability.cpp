@@ -8,6 +8,7 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <vector>
 
+#include "net/try.hpp"
 #include "topology/detail/host_book.hpp"
 
 namespace orchestrator::api {
@@ -37,11 +38,8 @@ asio::awaitable<topology::Result<void>> check_reachable(topology::InstanceKey ke
   const auto give_up = std::chrono::steady_clock::now() + timeout;
   topology::mysql::HostBook book(executor);
   const topology::mysql::LookUpTerms terms{.patience = timeout};
-  const auto answer = co_await book.look_up(key.hostname, terms);
-  if (!answer) {
-    co_return answer.error();
-  }
-  const auto endpoints = endpoints_of(*answer, key.port);
+  CO_TRY_ASSIGN(const auto answer, co_await book.look_up(key.hostname, terms));
+  const auto endpoints = endpoints_of(answer, key.port);
   boost::beast::tcp_stream stream(executor);
   stream.expires_at(give_up);
   const auto [code, endpoint] = co_await stream.async_connect(endpoints, token);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "api/addressing.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::api {
 namespace {
@@ -50,12 +51,9 @@ boost::asio::awaitable<state::Result<std::string>> recorded_cluster(const ApiSer
   questions.emplace_back().cluster_alias = text;
   for (auto& question : questions) {
     question.page.size = 1;
-    const auto found = co_await services.operators.recoveries(std::move(question));
-    if (!found) {
-      co_return found.error();
-    }
-    if (!found->empty()) {
-      co_return found->front().cluster_id;
+    CO_TRY_ASSIGN(const auto found, co_await services.operators.recoveries(std::move(question)));
+    if (!found.empty()) {
+      co_return found.front().cluster_id;
     }
   }
   co_return std::move(present.id);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api {
@@ -43,11 +44,8 @@ topology::Result<std::vector<TagExpression>> parse_tags(std::string_view text) {
   std::vector<TagExpression> tags;
   for (std::size_t begin = 0; begin <= text.size();) {
     const auto end = std::min(text.find(',', begin), text.size());
-    const auto tag = parse_tag(text.substr(begin, end - begin));
-    if (!tag) {
-      return tag.error();
-    }
-    tags.push_back(*tag);
+    TRY_ASSIGN(const auto tag, parse_tag(text.substr(begin, end - begin)));
+    tags.push_back(tag);
     begin = end + 1;
   }
   return tags;

@@ -59,15 +59,13 @@ boost::asio::awaitable<Response> answer_if_covered(const ApiServices& services, 
                                                    RequestContext context) {
   if (!context.clusters.empty()) {
     const Call call(services);
-    const bool is_covered = co_await covers_request(call, context);
-    if (!is_covered) {
+    if (!co_await covers_request(call, context)) {
       const auto text = "Unauthorized: the API token is limited to known instances of the clusters " + context.clusters;
       if (context.request.path.contains("/api/v3/")) co_return http::problem(403, text);
       co_return call.envelope.error(text);
     }
   }
-  auto response = co_await http::call_handler(handler, std::move(context));
-  co_return response;
+  co_return co_await http::call_handler(handler, std::move(context));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Finds the call of Control for an action that health has named.
 #include "client/calls.hpp"
+#include "net/try.hpp"
 #include "orchestrator/control.hpp"
 
 namespace orchestrator {
@@ -19,29 +20,26 @@ Options options_for(const topology::Action& action, bool is_dry_run) {
 }
 
 Control::Pending<ActionReport> as_report(Control::Pending<RecoverResult> call) {
-  const auto result = co_await std::move(call);
-  if (!result) co_return result.error();
+  CO_TRY_ASSIGN(const auto result, co_await std::move(call));
   ActionReport report{.end = action_done,
-                      .message = result->message,
-                      .successor = result->successor,
-                      .errors = result->errors,
-                      .statements = result->statements,
-                      .tree = result->tree};
+                      .message = result.message,
+                      .successor = result.successor,
+                      .errors = result.errors,
+                      .statements = result.statements,
+                      .tree = result.tree};
   co_return report;
 }
 
 Control::Pending<ActionReport> as_report(Control::Pending<DrainReport> call) {
-  const auto result = co_await std::move(call);
-  if (!result) co_return result.error();
-  ActionReport report{.end = action_done, .lines = result->steps};
+  CO_TRY_ASSIGN(const auto result, co_await std::move(call));
+  ActionReport report{.end = action_done, .lines = result.steps};
   co_return report;
 }
 
 Control::Pending<ActionReport> as_report(Control::Pending<void> call, bool is_dry_run) {
   ActionReport report{.end = action_done, .message = is_dry_run ? "it changes no server; nothing was checked" : ""};
   if (!is_dry_run) {
-    const auto result = co_await std::move(call);
-    if (!result) co_return result.error();
+    CO_TRY(co_await std::move(call));
   }
   co_return report;
 }

@@ -12,6 +12,7 @@
 #include "client/exchange.hpp"
 #include "client/leader.hpp"
 #include "client/results.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 #include "shared/long_poll.hpp"
 
@@ -29,9 +30,8 @@ Control::Pending<client::HttpAnswer> get_answer(Control& control, client::Contro
 }
 
 Control::Pending<std::string> body_of(Control::Pending<client::HttpAnswer> call) {
-  const auto answer = co_await std::move(call);
-  if (!answer) co_return answer.error();
-  co_return answer->body;
+  CO_TRY_ASSIGN(const auto answer, co_await std::move(call));
+  co_return answer.body;
 }
 
 }  // namespace
@@ -123,23 +123,21 @@ ControlResult<std::unique_ptr<Client>> Client::create(const ClientOptions& optio
   if (!options.header.empty() && !is_header_line(options.header))
     return invalid("header must be one line, Name: value");
   if (options.certificate_file.empty() && !options.key_file.empty()) return invalid("key_file needs certificate_file");
-  auto endpoints = client::parse_endpoints(options.urls);
-  if (!endpoints) return endpoints.error();
+  TRY_ASSIGN(auto endpoints, client::parse_endpoints(options.urls));
   if (!options.only_node.empty()) {
-    const auto node = std::ranges::find(*endpoints, options.only_node, client::display);
-    if (node == endpoints->end()) return invalid("only_node is not one of the URLs");
-    *endpoints = {client::Endpoint(*node)};
+    const auto node = std::ranges::find(endpoints, options.only_node, client::display);
+    if (node == endpoints.end()) return invalid("only_node is not one of the URLs");
+    endpoints = {client::Endpoint(*node)};
   }
-  auto http =
-      client::HttpClient::create({.credentials = {options.user, options.password, options.header, options.token},
-                                  .socket_path = options.socket_path,
-                                  .verifies_certificate = options.verifies_certificate,
-                                  .ca_file = options.ca_file,
-                                  .certificate_file = options.certificate_file,
-                                  .key_file = options.key_file,
-                                  .ca_text = options.ca_text});
-  if (!http) return http.error();
-  return std::unique_ptr<Client>(new Client(std::make_unique<Impl>(options, std::move(*endpoints), std::move(*http))));
+  TRY_ASSIGN(auto http,
+             client::HttpClient::create({.credentials = {options.user, options.password, options.header, options.token},
+                                         .socket_path = options.socket_path,
+                                         .verifies_certificate = options.verifies_certificate,
+                                         .ca_file = options.ca_file,
+                                         .certificate_file = options.certificate_file,
+                                         .key_file = options.key_file,
+                                         .ca_text = options.ca_text}));
+  return std::unique_ptr<Client>(new Client(std::make_unique<Impl>(options, std::move(endpoints), std::move(http))));
 }
 
 Client::Client(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -6,6 +6,7 @@
 
 #include "client/calls.hpp"
 #include "client/step_callback.hpp"
+#include "net/try.hpp"
 #include "topology/operations/table.hpp"
 
 namespace orchestrator {
@@ -32,12 +33,10 @@ Control::Pending<RecoveryDetails> read_recovery(Control& control, std::string en
   auto found = co_await std::move(reading_summary);
   if (found && found->empty()) found = ControlError{ControlErrc::not_found, "There is no recovery " + encoded_uid};
   if (!found) co_return found.error();
-  auto steps = co_await std::move(reading_steps);
-  if (!steps) co_return steps.error();
-  auto candidates = co_await std::move(reading_candidates);
-  if (!candidates) co_return candidates.error();
-  found->front().steps = std::move(*steps);
-  found->front().candidates = std::move(*candidates);
+  CO_TRY_ASSIGN(auto steps, co_await std::move(reading_steps));
+  CO_TRY_ASSIGN(auto candidates, co_await std::move(reading_candidates));
+  found->front().steps = std::move(steps);
+  found->front().candidates = std::move(candidates);
   co_return std::move(found->front());
 }
 

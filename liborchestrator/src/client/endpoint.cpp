@@ -1,6 +1,7 @@
 // Reads and prints the URLs of orchestrator APIs.
 #include "client/endpoint.hpp"
 
+#include "net/try.hpp"
 #include "net/url.hpp"
 #include "orchestrator/detail/text.hpp"
 
@@ -36,9 +37,8 @@ ControlResult<Endpoint> parse_endpoint(std::string_view url) {
 ControlResult<std::vector<Endpoint>> parse_endpoints(std::string_view urls) {
   std::vector<Endpoint> endpoints;
   for (const auto url : net::split_urls(urls)) {
-    auto endpoint = parse_endpoint(url);
-    if (!endpoint) return endpoint.error();
-    endpoints.push_back(std::move(*endpoint));
+    TRY_ASSIGN(auto endpoint, parse_endpoint(url));
+    endpoints.push_back(std::move(endpoint));
   }
   if (endpoints.empty())
     return ControlError{ControlErrc::invalid_argument, "No API URL is given; set ORCHESTRATOR_API"};

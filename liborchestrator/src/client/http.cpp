@@ -162,8 +162,7 @@ asio::awaitable<void> exchange(Attempt& attempt, Connection& idle, net::Deadline
                                 .is_slow = answer.error().cause == Cause::timed_out};
   if (attempt.server.tls || answer.error().cause == Cause::timed_out) co_return;
   // A node with UseSSL closes a plain connection without an answer.
-  const bool is_secured = co_await accepts_tls(attempt.server, deadline);
-  if (is_secured) {
+  if (co_await accepts_tls(attempt.server, deadline)) {
     attempt.outcome = HttpFailure{"the node requires https", Delivery::maybe_sent, false, TlsMismatch::https_required};
   }
 }

@@ -7,6 +7,7 @@
 
 #include "client/fields.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::client {
 namespace {
@@ -149,9 +150,8 @@ ControlResult<FoundNode> search_leader(HttpClient& http, const std::vector<Endpo
 
 ControlResult<Endpoint> find_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,
                                     const LeaderSearch& search) {
-  const auto found = search_leader(http, endpoints, search);
-  if (!found) return found.error();
-  return found->endpoint;
+  TRY_ASSIGN(const auto found, search_leader(http, endpoints, search));
+  return found.endpoint;
 }
 
 ControlResult<LeaderOutcome> ask_leader(HttpClient& http, const std::vector<Endpoint>& endpoints,

@@ -1,5 +1,6 @@
 // Adds a replica as a sequence of calls, so that the copy has the progress and the time limit of a rebuild.
 #include "client/calls.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 namespace {
@@ -12,9 +13,8 @@ class ReplicaAddition {
   Control::Pending<ReplicaPlan> run(Control::OnStep on_step) {
     auto plan = co_await ask_leader("check");
     if (plan && plan->method == ReplicaPlan::Method::copy) {
-      const auto check = co_await control_.check_copy(plan->master, plan->server);
-      if (!check) co_return check.error();
-      if (!check->failure.empty()) co_return cannot_copy(*plan, check->failure);
+      CO_TRY_ASSIGN(const auto check, co_await control_.check_copy(plan->master, plan->server));
+      if (!check.failure.empty()) co_return cannot_copy(*plan, check.failure);
     }
     if (!plan || options_.dry_run) co_return plan;
     plan = co_await ask_leader("prepare");
@@ -30,14 +30,11 @@ class ReplicaAddition {
 
  private:
   Control::Pending<ReplicaPlan> join(const ReplicaPlan& plan, Control::OnStep on_step) {
-    const auto listed = co_await control_.begin_joining(cluster_, plan.server);
-    if (!listed) co_return listed.error();
+    CO_TRY(co_await control_.begin_joining(cluster_, plan.server));
     const auto request = request_for(plan);
-    const auto report = co_await control_.run(request, std::move(on_step));
-    if (!report) co_return report.error();
-    if (report->has_errors()) co_return partly_failed(*report);
-    auto finished = co_await ask_leader("finish");
-    co_return finished;
+    CO_TRY_ASSIGN(const auto report, co_await control_.run(request, std::move(on_step)));
+    if (report.has_errors()) co_return partly_failed(report);
+    co_return co_await ask_leader("finish");
   }
 
   Control::Pending<ReplicaPlan> ask_leader(std::string_view stage) {
@@ -85,8 +82,7 @@ class ReplicaAddition {
 
 // Owns the addition while it runs.
 Control::Pending<ReplicaPlan> run_addition(ReplicaAddition addition, Control::OnStep on_step) {
-  auto plan = co_await addition.run(std::move(on_step));
-  co_return plan;
+  co_return co_await addition.run(std::move(on_step));
 }
 
 }  // namespace

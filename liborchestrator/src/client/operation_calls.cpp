@@ -7,6 +7,7 @@
 #include "client/calls.hpp"
 #include "client/fields.hpp"
 #include "client/step_callback.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -51,9 +52,7 @@ Control::Pending<OperationSummary> follow_operation(Control& control, std::strin
 
 Control::Pending<OperationSummary> abort_operation(Control& control, std::string id) {
   if (id.empty()) co_return bad_argument("an operation needs an id");
-  const auto asked =
-      co_await perform<void>(control, client::calls::action("operation/" + percent_encode(id) + "/abort"));
-  if (!asked) co_return asked.error();
+  CO_TRY(co_await perform<void>(control, client::calls::action("operation/" + percent_encode(id) + "/abort")));
   co_return co_await follow_operation(control, id, {});
 }
 

@@ -2,6 +2,7 @@
 #include "orchestrator/switch_site.hpp"
 
 #include "client/calls.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -15,12 +16,11 @@ ControlError site_refusal(std::string message) {
 }
 
 Control::Pending<ClusterHealth> read_health(Control& group, std::string cluster) {
-  auto found = co_await group.health(cluster);
-  if (!found) co_return found.error();
-  if (cluster.empty() || found->size() != 1 || !found->front().master) {
+  CO_TRY_ASSIGN(auto found, co_await group.health(cluster));
+  if (cluster.empty() || found.size() != 1 || !found.front().master) {
     co_return site_refusal("cluster '" + cluster + "' has no master");
   }
-  co_return std::move(found->front());
+  co_return std::move(found.front());
 }
 
 struct Site {
@@ -28,11 +28,10 @@ struct Site {
   const std::string& cluster;
 
   Control::Pending<void> accept(Site other, std::string source) const {
-    const auto invitation =
-        co_await perform<client::Invitation>(other.group, cluster_action(other.cluster, "invite-site"));
-    if (!invitation) co_return invitation.error();
+    CO_TRY_ASSIGN(const auto invitation,
+                  co_await perform<client::Invitation>(other.group, cluster_action(other.cluster, "invite-site")));
     co_return co_await perform<void>(
-        group, cluster_action(cluster, "pair-site", {{"invitation", invitation->text}, {"source", source}}));
+        group, cluster_action(cluster, "pair-site", {{"invitation", invitation.text}, {"source", source}}));
   }
 };
 
@@ -40,47 +39,43 @@ struct Site {
 
 Control::Pending<void> pair_sites(Control& primary_group, std::string primary, Control& standby_group,
                                   std::string standby, std::string source) {
-  const auto before = co_await read_health(standby_group, standby);
-  if (!before) co_return before.error();
+  CO_TRY_ASSIGN(const auto before, co_await read_health(standby_group, standby));
   const Site first{primary_group, primary};
   const Site second{standby_group, standby};
   auto done = co_await second.accept(first, "");
   if (done) done = co_await first.accept(second, std::move(source));
-  if (!done && !before->other_site) std::ignore = co_await standby_group.unpair_site(standby);
+  if (!done && !before.other_site) std::ignore = co_await standby_group.unpair_site(standby);
   co_return done;
 }
 
 Control::Pending<SwitchSiteReport> switch_site(Control& primary_group, std::string primary, Control& standby_group,
                                                std::string standby, SwitchSiteOptions options) {
-  const auto from = co_await read_health(primary_group, primary);
-  if (!from) co_return from.error();
-  if (!from->other_site || from->other_site->alias != standby) {
-    const auto to = co_await read_health(standby_group, standby);
-    if (!to) co_return to.error();
-    if (from->master == to->master) co_return site_refusal(primary + " and " + standby + " are the same cluster");
-    if (!from->other_site || from->other_site->master != to->master) {
+  CO_TRY_ASSIGN(const auto from, co_await read_health(primary_group, primary));
+  if (!from.other_site || from.other_site->alias != standby) {
+    CO_TRY_ASSIGN(const auto to, co_await read_health(standby_group, standby));
+    if (from.master == to.master) co_return site_refusal(primary + " and " + standby + " are the same cluster");
+    if (!from.other_site || from.other_site->master != to.master) {
       if (options.dry_run) co_return site_refusal(primary + " is not paired with " + standby + "; use pair-sites");
-      const auto paired = co_await pair_sites(primary_group, primary, standby_group, standby);
-      if (!paired) co_return paired.error();
+      CO_TRY(co_await pair_sites(primary_group, primary, standby_group, standby));
     }
   }
   SourceOptions change;
   change.dry_run = options.dry_run;
   change.allow = std::move(options.allow);
   change.id = std::move(options.id);
-  auto report = co_await primary_group.switch_site(primary, options.source, change, std::move(options.on_step));
-  if (!report) co_return report.error();
-  SwitchSiteReport result{.master = report->successor.value_or(topology::InstanceKey()),
-                          .warnings = std::move(report->warnings)};
-  for (const auto& step : options.dry_run ? std::vector<topology::recovery::StepReport>() : report->steps) {
+  CO_TRY_ASSIGN(auto report,
+                co_await primary_group.switch_site(primary, options.source, change, std::move(options.on_step)));
+  SwitchSiteReport result{.master = report.successor.value_or(topology::InstanceKey()),
+                          .warnings = std::move(report.warnings)};
+  for (const auto& step : options.dry_run ? std::vector<topology::recovery::StepReport>() : report.steps) {
     if (!step.failed) result.steps.push_back(step.message);
   }
-  if (options.dry_run || !result.steps.empty()) result.steps.push_back(report->message);
+  if (options.dry_run || !result.steps.empty()) result.steps.push_back(report.message);
   // SQL may have made the standby's master writable, and there is no proof then.
-  if (report->loses_data) {
-    result.warnings.append_range(report->lines);
-  } else if (!report->lines.empty()) {
-    result.verdict = report->lines.front();
+  if (report.loses_data) {
+    result.warnings.append_range(report.lines);
+  } else if (!report.lines.empty()) {
+    result.verdict = report.lines.front();
   }
   co_return result;
 }

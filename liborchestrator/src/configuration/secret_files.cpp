@@ -6,6 +6,7 @@
 #include "configuration/credentials.hpp"
 #include "configuration/key.hpp"
 #include "configuration/text_file.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 
 namespace orchestrator {
@@ -66,10 +67,9 @@ std::array<std::pair<std::string_view, Secret*>, 10> expandable_secrets(Configur
 }
 
 topology::Result<Secret> secret_in(std::string_view bytes, std::string path) {
-  auto text = decode_text(bytes);
-  if (!text) return text.error();
-  text->erase(text->find_last_not_of("\r\n") + 1);
-  return Secret(std::move(*text), std::move(path));
+  TRY_ASSIGN(auto text, decode_text(bytes));
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  return Secret(std::move(text), std::move(path));
 }
 
 void collect_secrets(Configuration& configuration) {

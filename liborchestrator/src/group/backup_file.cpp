@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "net/try.hpp"
 #include "shared/backup_envelope.hpp"
 #include "state/bytes.hpp"
 
@@ -11,21 +12,18 @@ namespace orchestrator::group {
 using namespace consensus;
 
 Result<std::string> encode_backup(SnapshotStore& snapshots, const GroupRecord& group) {
-  const auto published = snapshots.list();
-  if (!published) return published.error();
-  if (published->empty()) return make_error(Errc::storage_failed, "there is no snapshot");
-  const SnapshotManifest& manifest = published->front();
-  const auto reader = snapshots.read(manifest.id);
-  if (!reader) return reader.error();
+  TRY_ASSIGN(const auto published, snapshots.list());
+  if (published.empty()) return make_error(Errc::storage_failed, "there is no snapshot");
+  const SnapshotManifest& manifest = published.front();
+  TRY_ASSIGN(const auto reader, snapshots.read(manifest.id));
   std::string bytes(backup_header);
   state::append_text(bytes, encode(group));
   state::append_text(bytes, encode(manifest));
   constexpr std::size_t room_for_checksum = 64;
   bytes.reserve(bytes.size() + manifest.size + room_for_checksum);
   for (std::uint32_t number = 0; number < manifest.chunk_checksums.size(); ++number) {
-    const auto chunk = (*reader)->read_chunk(number);
-    if (!chunk) return chunk.error();
-    bytes += *chunk;
+    TRY_ASSIGN(const auto chunk, reader->read_chunk(number));
+    bytes += chunk;
   }
   return with_checksum(std::move(bytes));
 }
@@ -42,14 +40,12 @@ Result<Backup> decode_backup(std::string_view file) {
 }
 
 Result<void> store_snapshot(const Backup& backup, SnapshotStore& snapshots) {
-  const auto receiver = snapshots.receive(backup.manifest);
-  if (!receiver) return receiver.error();
+  TRY_ASSIGN(const auto receiver, snapshots.receive(backup.manifest));
   const std::size_t size = backup.manifest.chunk_size;
   for (std::uint32_t number = 0; number < backup.manifest.chunk_checksums.size(); ++number) {
-    auto put = (*receiver)->put_chunk(number, backup.chunks.substr(number * size, size));
-    if (!put) return put;
+    TRY(receiver->put_chunk(number, backup.chunks.substr(number * size, size)));
   }
-  return (*receiver)->publish();
+  return receiver->publish();
 }
 
 }  // namespace orchestrator::group

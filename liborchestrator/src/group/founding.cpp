@@ -9,6 +9,7 @@
 #include "group/damaged_log.hpp"
 #include "group/log_replay.hpp"
 #include "group/node_ports.hpp"
+#include "net/try.hpp"
 #include "shared/durable_file.hpp"
 #include "state/proposal.hpp"
 
@@ -47,16 +48,16 @@ GroupRecord successor_of(const Founding& founding) {
 
 Result<void> write_data(const fs::path& folder, const GroupOptions& options, Backup backup) {
   const auto log = make_log_store(folder);
-  if (const auto opened = log->open(); !opened) return opened.error();
+  TRY(log->open());
   const auto snapshots = make_snapshot_store(folder);
-  if (const auto opened = snapshots->open(); !opened) return opened.error();
+  TRY(snapshots->open());
   const NodeId id = make_node_id(options.name, log->incarnation());
   SnapshotMeta& meta = backup.manifest.meta;
   meta.position = {first_index_after(meta.position.index), meta.position.term.next(), random_number()};
   meta.configuration = {};
   meta.configuration.voters.push_back({id, options.address});
   meta.configuration_index = meta.position.index;
-  if (auto stored = store_snapshot(backup, *snapshots); !stored) return stored;
+  TRY(store_snapshot(backup, *snapshots));
   if (const auto code = save_group_record(folder, id, backup.group)) return storage_error(folder, code);
   Write write;
   write.hard_state = HardState{meta.position.term, std::nullopt};

@@ -59,8 +59,7 @@ asio::awaitable<Result<std::string>> GuardedTransport::request(std::string addre
     }
   }
   const Duration left = timeout - (runtime_.now() - start);
-  Result<std::string> answer = co_await inner_->request(std::move(address), std::move(request), left);
-  co_return answer;
+  co_return co_await inner_->request(std::move(address), std::move(request), left);
 }
 
 asio::awaitable<Result<std::string>> GuardedTransport::on_request(NodeId from, std::string request) {
@@ -71,8 +70,7 @@ asio::awaitable<Result<std::string>> GuardedTransport::on_request(NodeId from, s
   }
   if (hooks_.admits) {
     auto asking = hooks_.admits(from);
-    const bool is_admitted = co_await std::move(asking);
-    if (!is_admitted) {
+    if (!co_await std::move(asking)) {
       co_return make_error(
           Errc::connection_failed,
           "the node at " + hooks_.identity().address +
@@ -80,8 +78,7 @@ asio::awaitable<Result<std::string>> GuardedTransport::on_request(NodeId from, s
               "or run raft-add-peer with this node's address");
     }
   }
-  Result<std::string> answer = co_await handler_->on_request(std::move(from), std::move(request));
-  co_return answer;
+  co_return co_await handler_->on_request(std::move(from), std::move(request));
 }
 
 }  // namespace orchestrator::group

@@ -8,6 +8,7 @@
 
 #include "consensus/node.hpp"
 #include "group/node_ports.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::group {
 
@@ -41,13 +42,11 @@ Result<void> LogBehindState::keep_term() const {
 Result<StoredLog> LogBehindState::open() {
   Result<StoredLog> stored = log_->open();
   if (!stored) return stored;
-  const Result<Index> applied = state_.applied();
-  if (!applied) return applied.error();
-  const bool is_usable = !stored->damaged && !was_left_behind() && stored->last.index >= *applied;
-  if (!is_usable && !applied->is_zero()) stored = begin_anew(*stored, *applied);
+  TRY_ASSIGN(const auto applied, state_.applied());
+  const bool is_usable = !stored->damaged && !was_left_behind() && stored->last.index >= applied;
+  if (!is_usable && !applied.is_zero()) stored = begin_anew(*stored, applied);
   if (!stored) return stored;
-  const Result<void> kept = keep_term();
-  if (!kept) return kept.error();
+  TRY(keep_term());
   return stored;
 }
 
@@ -71,8 +70,7 @@ Result<StoredLog> LogBehindState::begin_anew(const StoredLog& old, Index applied
   write.install = SnapshotMeta{fresh.base, fresh.base_configuration.configuration, applied};
   write.recovered = old.damaged;
   write.must_sync = true;
-  const Result<void> written = log_->write(write);
-  if (!written) return written.error();
+  TRY(log_->write(write));
   return fresh;
 }
 

@@ -9,6 +9,7 @@
 
 #include "consensus/asio_runtime.hpp"
 #include "consensus/memory_transport.hpp"
+#include "net/try.hpp"
 #include "state/replicated_state.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 
@@ -20,14 +21,11 @@ using namespace consensus;
 namespace {
 
 asio::awaitable<Result<void>> apply_and_take_snapshot(Node& node, std::string command) {
-  const Result<Index> applied = co_await node.read_barrier(ReadMode::lease, TimePoint::max());
-  if (!applied) co_return applied.error();
+  CO_TRY(co_await node.read_barrier(ReadMode::lease, TimePoint::max()));
   if (!command.empty()) {
-    const Result<Applied> committed = co_await node.propose(std::move(command));
-    if (!committed) co_return committed.error();
+    CO_TRY(co_await node.propose(std::move(command)));
   }
-  const Result<SnapshotMeta> taken = co_await node.take_snapshot();
-  if (!taken) co_return taken.error();
+  CO_TRY(co_await node.take_snapshot());
   co_return Result<void>();
 }
 

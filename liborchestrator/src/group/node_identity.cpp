@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "consensus/node.hpp"
+#include "net/try.hpp"
 #include "state/bytes.hpp"
 
 namespace orchestrator::group {
@@ -97,9 +98,8 @@ std::optional<NodeIdentity> decode_identity(std::string_view bytes) {
 boost::asio::awaitable<Result<NodeIdentity>> exchange_identities(Transport& transport, std::string address,
                                                                  NodeIdentity self, Duration timeout) {
   std::string request = encode(self);
-  const Result<std::string> answer = co_await transport.request(std::move(address), std::move(request), timeout);
-  if (!answer) co_return answer.error();
-  std::optional<NodeIdentity> identity = decode_identity(*answer);
+  CO_TRY_ASSIGN(const auto answer, co_await transport.request(std::move(address), std::move(request), timeout));
+  std::optional<NodeIdentity> identity = decode_identity(answer);
   if (!identity) co_return make_error(Errc::malformed, "the identity of a node");
   co_return std::move(*identity);
 }

@@ -14,6 +14,7 @@
 #include "group/node_ports.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::group {
 
@@ -323,8 +324,7 @@ asio::awaitable<Result<std::string>> Participant::propose(std::string command, R
 }
 
 asio::awaitable<Result<void>> Participant::catch_up(milliseconds patience) {
-  const Result<Index> reached = co_await node_.read_barrier(ReadMode::quorum, in(patience));
-  if (!reached) co_return reached.error();
+  CO_TRY(co_await node_.read_barrier(ReadMode::quorum, in(patience)));
   co_return Result<void>();
 }
 
@@ -339,8 +339,7 @@ asio::awaitable<Result<void>> Participant::yield(std::string to, milliseconds pa
   }
   if (!to.empty() && !target) co_return make_error(Errc::not_member, to);
   if (target && *target == status.core.id) co_return Result<void>();
-  Result<void> yielded = co_await node_.transfer(std::move(target), in(patience));
-  co_return yielded;
+  co_return co_await node_.transfer(std::move(target), in(patience));
 }
 
 asio::awaitable<Result<void>> Participant::remove(std::string member, milliseconds patience) {
@@ -361,8 +360,7 @@ asio::awaitable<Result<void>> Participant::remove(std::string member, millisecon
 }
 
 asio::awaitable<Result<void>> Participant::take_snapshot() {
-  const Result<SnapshotMeta> taken = co_await node_.take_snapshot();
-  if (!taken) co_return taken.error();
+  CO_TRY(co_await node_.take_snapshot());
   co_return Result<void>();
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "state/proposal.hpp"
 
 namespace orchestrator {
@@ -17,16 +18,10 @@ asio::awaitable<state::Result<state::Answers>> StateClient::apply(std::vector<st
   write.begun = std::chrono::system_clock::now();
   const auto begun = std::chrono::steady_clock::now();
   const auto asked_version = [](state::State& state) { return state.version(); };
-  const auto version = co_await copy_.ask(asked_version);
-  if (!version) {
-    co_return version.error();
-  }
-  auto bytes = state::encode_commands(commands, *version);
-  if (!bytes) {
-    co_return bytes.error();
-  }
+  CO_TRY_ASSIGN(const auto version, co_await copy_.ask(asked_version));
+  CO_TRY_ASSIGN(auto bytes, state::encode_commands(commands, version));
   write.wait = std::chrono::steady_clock::now() - begun;
-  auto proposed = co_await group_.propose(std::move(*bytes), repetition, patience, proposer);
+  auto proposed = co_await group_.propose(std::move(bytes), repetition, patience, proposer);
   write.execution = std::chrono::steady_clock::now() - begun - write.wait;
   write.instances = static_cast<std::size_t>(std::ranges::count_if(
       commands, [](const state::Command& each) { return std::holds_alternative<state::RecordInstance>(each); }));
@@ -40,16 +35,13 @@ asio::awaitable<state::Result<state::Answers>> StateClient::apply(std::vector<st
     co_return state::Error{proposed.error().code, proposed.error().context};
   }
   on_applied();
-  auto answers = state::decode_answers(*proposed);
-  if (!answers) {
-    co_return answers.error();
-  }
-  for (const auto& answer : *answers) {
+  CO_TRY_ASSIGN(auto answers, state::decode_answers(*proposed));
+  for (const auto& answer : answers) {
     if (answer.outcome == state::Outcome::invalid) {
       co_return state::make_error(state::Errc::invalid_argument, answer.problem);
     }
   }
-  co_return std::move(*answers);
+  co_return std::move(answers);
 }
 
 }  // namespace orchestrator

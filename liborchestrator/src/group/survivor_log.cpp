@@ -8,6 +8,7 @@
 #include "group/backup_file.hpp"
 #include "group/log_replay.hpp"
 #include "group/node_ports.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::group {
 
@@ -26,11 +27,10 @@ Result<Write> entries_to_replay(LogStore& log, const StoredLog& stored, const st
   LogPosition last = snapshot ? snapshot->position : LogPosition{};
   if (last.index < stored.base.index) return make_error(Errc::corrupt, "the snapshot before the log is missing");
   while (last.index < stored.last.index) {
-    auto entries = log.read(last.index.next(), stored.last.index, batch_bytes);
-    if (!entries) return entries.error();
-    if (!follows(entries->front(), last)) break;  // a snapshot from the leader has replaced this log
-    last = entries->back().position();
-    write.append.insert(write.append.end(), entries->begin(), entries->end());
+    TRY_ASSIGN(auto entries, log.read(last.index.next(), stored.last.index, batch_bytes));
+    if (!follows(entries.front(), last)) break;  // a snapshot from the leader has replaced this log
+    last = entries.back().position();
+    write.append.insert(write.append.end(), entries.begin(), entries.end());
   }
   Configuration alone;
   alone.voters.push_back({make_node_id(replay_name, incarnation), replay_name});
@@ -40,11 +40,9 @@ Result<Write> entries_to_replay(LogStore& log, const StoredLog& stored, const st
 }
 
 Result<void> copy_newest_snapshot(SnapshotStore& from, SnapshotStore& to) {
-  const auto bytes = encode_backup(from, {});
-  if (!bytes) return bytes.error();
-  const auto backup = decode_backup(*bytes);
-  if (!backup) return backup.error();
-  return store_snapshot(*backup, to);
+  TRY_ASSIGN(const auto bytes, encode_backup(from, {}));
+  TRY_ASSIGN(const auto backup, decode_backup(bytes));
+  return store_snapshot(backup, to);
 }
 
 NodeIdentity identity_in(const GroupOptions& options, const LogStore& log, const StoredLog& stored) {
@@ -64,28 +62,23 @@ NodeIdentity identity_in(const GroupOptions& options, const LogStore& log, const
 Result<Survivor> read_survivor(const GroupOptions& options) {
   if (!has_log(options.folder)) return make_error(Errc::invalid_argument, options.folder.string() + " has no log");
   const auto log = make_log_store(options.folder);
-  const auto stored = log->open();
-  if (!stored) return stored.error();
-  Survivor survivor{identity_in(options, *log, *stored), {}, stored->damage};
+  TRY_ASSIGN(const auto stored, log->open());
+  Survivor survivor{identity_in(options, *log, stored), {}, stored.damage};
   if (survivor.identity.configuration.voters.empty()) {
     return make_error(Errc::invalid_argument, "the log in " + options.folder.string() + " belongs to no group");
   }
   const auto snapshots = make_snapshot_store(options.folder);
-  const auto newest = snapshots->open();
-  if (!newest) return newest.error();
+  TRY_ASSIGN(const auto newest, snapshots->open());
 
   MemoryLogStore log_copy;
   MemorySnapshotStore snapshots_copy(SnapshotFormat{});
-  const auto meta = *newest ? std::optional((*newest)->meta) : std::nullopt;
-  const auto write = entries_to_replay(*log, *stored, meta, log_copy.incarnation());
-  if (!write) return write.error();
-  Result<void> done = log_copy.log()->apply(*write);
-  if (done && meta) done = copy_newest_snapshot(*snapshots, snapshots_copy);
-  if (done) done = replay_log(log_copy, snapshots_copy, {.name = replay_name, .address = replay_name});
-  if (!done) return done.error();
-  auto backup = encode_backup(snapshots_copy, survivor.identity.group);
-  if (!backup) return backup.error();
-  survivor.backup = std::move(*backup);
+  const auto meta = newest ? std::optional(newest->meta) : std::nullopt;
+  TRY_ASSIGN(const auto write, entries_to_replay(*log, stored, meta, log_copy.incarnation()));
+  TRY(log_copy.log()->apply(write));
+  if (meta) TRY(copy_newest_snapshot(*snapshots, snapshots_copy));
+  TRY(replay_log(log_copy, snapshots_copy, {.name = replay_name, .address = replay_name}));
+  TRY_ASSIGN(auto backup, encode_backup(snapshots_copy, survivor.identity.group));
+  survivor.backup = std::move(backup);
   return survivor;
 }
 

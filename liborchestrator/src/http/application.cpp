@@ -182,8 +182,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
       }
       auto leader = *known;
       const auto standing = identity.standing;
-      auto response = co_await forward(route, std::move(request), std::move(leader), standing);
-      co_return response;
+      co_return co_await forward(route, std::move(request), std::move(leader), standing);
     }
   }
   auto claimed = std::get<Identity>(std::move(caller));
@@ -214,8 +213,7 @@ asio::awaitable<Response> Application::answer(Request request, RunningRequest& r
 asio::awaitable<Response> Application::call(const Route& route, RequestContext context) {
   const auto path = context.request.path;
   try {
-    auto response = co_await call_handler(route.handler, std::move(context));
-    co_return response;
+    co_return co_await call_handler(route.handler, std::move(context));
   } catch (const std::exception& error) {
     if (is_cancellation(error)) {
       throw;

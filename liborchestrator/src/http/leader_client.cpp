@@ -13,6 +13,7 @@
 
 #include "http/tls.hpp"
 #include "net/http_connection.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -313,11 +314,8 @@ class LeaderClient::Impl {
 Result<std::unique_ptr<LeaderClient>> LeaderClient::make(asio::any_io_executor executor, LeaderClientOptions options) {
   TlsContext tls;
   if (!options.tls.ca_file.empty() || !options.tls.certificate_file.empty()) {
-    auto made = make_client_tls_context(options.tls);
-    if (!made) {
-      return made.error();
-    }
-    tls = std::move(*made);
+    TRY_ASSIGN(auto made, make_client_tls_context(options.tls));
+    tls = std::move(made);
   }
   auto impl = std::make_unique<Impl>(std::move(executor), std::move(options), std::move(tls));
   return std::unique_ptr<LeaderClient>(new LeaderClient(std::move(impl)));

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "net/host_port.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -80,11 +81,8 @@ Result<tcp::acceptor> listen_tcp(const asio::any_io_executor& executor, const st
     }
     return open(executor, tcp::endpoint(tcp::v4(), where->port), address);  // a system without IPv6
   }
-  const auto endpoint = resolve(executor, *where, address);
-  if (!endpoint) {
-    return endpoint.error();
-  }
-  return open(executor, *endpoint, address);
+  TRY_ASSIGN(const auto endpoint, resolve(executor, *where, address));
+  return open(executor, endpoint, address);
 }
 
 Result<asio::local::stream_protocol::acceptor> listen_unix(const asio::any_io_executor& executor,

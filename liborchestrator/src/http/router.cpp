@@ -89,8 +89,7 @@ boost::asio::awaitable<Response> call_handler(const Handler& handler, RequestCon
     co_return (*immediate)(context);
   }
   const auto& suspending = std::get<AsyncHandler>(handler);
-  auto response = co_await suspending(std::move(context));
-  co_return response;
+  co_return co_await suspending(std::move(context));
 }
 
 Router::Router() : root_(std::make_unique<Branch>()) {}

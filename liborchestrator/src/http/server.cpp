@@ -17,6 +17,7 @@
 #include "http/connection.hpp"
 #include "http/listener.hpp"
 #include "http/tls.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::http {
 namespace {
@@ -85,19 +86,13 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   Result<std::uint16_t> listen() {
     const auto& options = site_->options;
     if (!options.unix_socket.empty()) {
-      auto acceptor = listen_unix(executor_, options.unix_socket, options.unix_socket_access);
-      if (!acceptor) {
-        return acceptor.error();
-      }
-      local_.emplace(std::move(*acceptor));
+      TRY_ASSIGN(auto acceptor, listen_unix(executor_, options.unix_socket, options.unix_socket_access));
+      local_.emplace(std::move(acceptor));
       begin_to_accept(*local_);
       return std::uint16_t{0};
     }
-    auto acceptor = listen_tcp(executor_, options.address);
-    if (!acceptor) {
-      return acceptor.error();
-    }
-    tcp_.emplace(std::move(*acceptor));
+    TRY_ASSIGN(auto acceptor, listen_tcp(executor_, options.address));
+    tcp_.emplace(std::move(acceptor));
     endpoint_ = tcp_->local_endpoint();
     begin_to_accept(*tcp_);
     return endpoint_.port();
@@ -322,19 +317,13 @@ Result<std::unique_ptr<Server>> Server::start(asio::any_io_executor executor, Se
   auto site = std::make_shared<Site>();
   if (options.tls && options.unix_socket.empty()) {
     site->tls_stamp = stamp_of(*options.tls);
-    auto context = make_tls_context(*options.tls);
-    if (!context) {
-      return context.error();
-    }
-    site->tls = std::move(*context);
+    TRY_ASSIGN(auto context, make_tls_context(*options.tls));
+    site->tls = std::move(context);
   }
   site->options = std::move(options);
   site->handler = std::move(handler);
   auto impl = std::make_shared<Impl>(std::move(executor), std::move(site));
-  const auto port = impl->listen();
-  if (!port) {
-    return port.error();
-  }
+  TRY(impl->listen());
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 

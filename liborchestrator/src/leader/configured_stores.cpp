@@ -11,6 +11,7 @@
 #include "kvstore/etcd.hpp"
 #include "kvstore/kubernetes.hpp"
 #include "kvstore/zookeeper.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 namespace {
@@ -118,11 +119,8 @@ kvstore::Result<ConfiguredStore> kubernetes_store(const KvSettings& settings) {
   if (!options.services.empty()) {
     options.layout = Options::Layout::replicas;
     store->replica_prefix = options.prefix = "replicas/";
-    const auto of_replicas = kvstore::make_kubernetes_store(options);
-    if (!of_replicas) {
-      return of_replicas.error();
-    }
-    store->replica_store = *of_replicas;
+    TRY_ASSIGN(const auto of_replicas, kvstore::make_kubernetes_store(options));
+    store->replica_store = of_replicas;
   }
   return store;
 }
@@ -159,12 +157,9 @@ kvstore::Result<std::vector<ConfiguredStore>> configured_stores(const KvSettings
     if (!is_configured) {
       continue;
     }
-    auto store = make(settings);
-    if (!store) {
-      return store.error();
-    }
-    store->kind = kind;
-    stores.push_back(std::move(*store));
+    TRY_ASSIGN(auto store, make(settings));
+    store.kind = kind;
+    stores.push_back(std::move(store));
   }
   for (const auto& own : settings.own_stores) {
     stores.push_back({.store = own, .max_keys_per_write = keys_of_a_cluster, .kind = std::string(own->name())});

@@ -9,6 +9,7 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -73,9 +74,7 @@ asio::awaitable<topology::Result<void>> KeyRegistry::commit(Self self, Change ch
   }
   const auto revision = self->keys_.revision();
   auto changed = self->keys_;
-  if (auto allowed = change(changed); !allowed) {
-    co_return allowed;
-  }
+  CO_TRY(change(changed));
   auto rows = changed.rows();
   self->is_writing_ = true;
   topology::Result<void> written;

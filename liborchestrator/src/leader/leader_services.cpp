@@ -11,6 +11,7 @@
 #include "leader/routing_targets.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/try.hpp"
 #include "net/wake_up.hpp"
 #include "recovery/hook_port.hpp"
 #include "recovery/lost_operations.hpp"
@@ -64,10 +65,7 @@ topology::ReaderChoice reader_choice(const state::Annotations& annotations, cons
 }
 
 asio::awaitable<state::Result<void>> apply_as_leader(StateClient& state, std::vector<state::Command> commands) {
-  const auto answers = co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader);
-  if (!answers) {
-    co_return answers.error();
-  }
+  CO_TRY(co_await state.apply(std::move(commands), group::Repetition::harmless, group::Proposer::leader));
   co_return state::Result<void>();
 }
 
@@ -152,11 +150,8 @@ kvstore::Result<std::shared_ptr<LeaderServices>> LeaderServices::make(const asio
                 .spawn("recording the members", self->record_members({}), self->shared_from_this());
           }};
   self->configuration_ = configuration;
-  auto publishing = self->make_publishing();
-  if (!publishing) {
-    return publishing.error();
-  }
-  leader_services->publishing_ = std::move(*publishing);
+  TRY_ASSIGN(auto publishing, self->make_publishing());
+  leader_services->publishing_ = std::move(publishing);
   self->hook_settings_ = configuration.hooks;
   self->functions_ = configuration.ports;
   self->supervisor_ =
@@ -235,12 +230,9 @@ kvstore::Result<std::unique_ptr<Publishing>> LeaderServices::make_publishing() {
 
 asio::awaitable<state::Result<void>> LeaderServices::load_keys(Publishing& publishing) {
   const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
-  const auto rows = co_await state_.ask(all_rows);
-  if (!rows) {
-    co_return rows.error();
-  }
+  CO_TRY_ASSIGN(const auto rows, co_await state_.ask(all_rows));
   state::Result<void> stored;
-  if (auto commands = publishing.load(*rows); !commands.empty()) {
+  if (auto commands = publishing.load(rows); !commands.empty()) {
     stored = co_await apply_as_leader(state_, std::move(commands));
   }
   publishing.routing().client_paths().configure(client_logins(configuration_));
@@ -298,28 +290,16 @@ void LeaderServices::add_seeds(const Configuration& configuration, const std::ve
 }
 
 asio::awaitable<state::Result<std::size_t>> LeaderServices::start(const Configuration& configuration) {
-  auto memory = co_await recorder_->load();
-  if (!memory) {
-    co_return memory.error();
-  }
+  CO_TRY_ASSIGN(auto memory, co_await recorder_->load());
   auto& publishing = *publishing_;
-  const auto loaded = co_await load_keys(publishing);
-  if (!loaded) {
-    co_return loaded.error();
-  }
+  CO_TRY(co_await load_keys(publishing));
   const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
-  const auto rows = co_await state_.ask(all_rows);
-  if (!rows) {
-    co_return rows.error();
-  }
+  CO_TRY_ASSIGN(const auto rows, co_await state_.ask(all_rows));
   const auto journaled = co_await supervisor_->journaled_ids();
-  const auto ended = journaled ? co_await end_lost_operations(state_, *journaled) : journaled.error();
-  if (!ended) {
-    co_return ended.error();
-  }
-  const auto known = memory->observations.size();
-  discovery_->restore(std::move(*memory));
-  add_seeds(configuration, retired_seeds(configuration, *rows));
+  CO_TRY(journaled ? co_await end_lost_operations(state_, *journaled) : journaled.error());
+  const auto known = memory.observations.size();
+  discovery_->restore(std::move(memory));
+  add_seeds(configuration, retired_seeds(configuration, rows));
   recorder_->start();
   publishing_->start();
   if (probing_ == topology::Probing::continuous) {

@@ -5,6 +5,7 @@
 
 #include "client/calls.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 #include "orchestrator/client.hpp"
 #include "shared/site_link.hpp"
 
@@ -36,14 +37,13 @@ class OtherGroups {
   }
 
   Pending<topology::operations::Report> promote(bool is_dry_run, std::string link, Request request) {
-    const auto group = connect(link);
-    if (!group) co_return group.error();
+    CO_TRY_ASSIGN(const auto group, connect(link));
     SourceOptions options;
     options.dry_run = is_dry_run;
     options.accept_data_loss = request.accept_data_loss;
     options.allow = std::move(request.allow);
     options.id = std::move(request.id);
-    co_return converted(co_await group->client->promote(group->cluster, options));
+    co_return converted(co_await group.client->promote(group.cluster, options));
   }
 
  private:
@@ -69,9 +69,8 @@ class OtherGroups {
       options.urls = link->urls;
       options.token = link->token;
       options.ca_text = link->authority;
-      auto client = converted(Client::create(options));
-      if (!client) return client.error();
-      groups_[text] = {std::move(*client), link->cluster, now};
+      TRY_ASSIGN(auto client, converted(Client::create(options)));
+      groups_[text] = {std::move(client), link->cluster, now};
     }
     groups_[text].used_at = now;
     return groups_[text];

@@ -20,6 +20,7 @@
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
 #include "net/gather.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -300,8 +301,7 @@ asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted(Self self, S
 
 asio::awaitable<Publishing::Impl::Masters> Publishing::Impl::wanted_streams(Self self) {
   auto replicas = stream_replicas_in(*self->picture_(), self->settings_);
-  auto masters = co_await self->with_addresses(std::move(replicas));
-  co_return masters;
+  co_return co_await self->with_addresses(std::move(replicas));
 }
 
 // Who is replaced is asked last: a recovery may have run while addresses were looked up.
@@ -473,9 +473,7 @@ kvstore::Result<std::unique_ptr<Publishing>> Publishing::make(const asio::any_io
                                                               const PublishingSettings& settings, Picture picture,
                                                               MayWrite may_write) {
   auto impl = std::make_shared<Impl>(executor, settings, std::move(picture), std::move(may_write));
-  if (const auto opened = impl->open_stores(); !opened) {
-    return opened.error();
-  }
+  TRY(impl->open_stores());
   return std::unique_ptr<Publishing>(new Publishing(std::move(impl)));
 }
 

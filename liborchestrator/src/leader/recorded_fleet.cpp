@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "topology/stored_observation.hpp"
 
 namespace orchestrator {
@@ -45,26 +46,17 @@ void add_cluster(const state::ClusterRecord& cluster, topology::DiscoveryMemory&
 }
 
 state::Result<topology::DiscoveryMemory> read_fleet(state::State& state) {
-  const auto instances = state.all<state::InstanceRecord>();
-  if (!instances) {
-    return instances.error();
-  }
-  const auto clusters = state.all<state::ClusterRecord>();
-  if (!clusters) {
-    return clusters.error();
-  }
-  const auto overrides = state.all<state::ClusterAlias>();
-  if (!overrides) {
-    return overrides.error();
-  }
+  TRY_ASSIGN(const auto instances, state.all<state::InstanceRecord>());
+  TRY_ASSIGN(const auto clusters, state.all<state::ClusterRecord>());
+  TRY_ASSIGN(const auto overrides, state.all<state::ClusterAlias>());
   topology::DiscoveryMemory memory;
-  for (const auto& each : *overrides) {
+  for (const auto& each : overrides) {
     memory.alias_overrides.emplace(each.cluster_id, each.alias);
   }
-  for (const auto& record : *instances) {
+  for (const auto& record : instances) {
     add_instance(record, memory);
   }
-  for (const auto& cluster : *clusters) {
+  for (const auto& cluster : clusters) {
     add_cluster(cluster, memory);
   }
   return memory;
@@ -73,8 +65,7 @@ state::Result<topology::DiscoveryMemory> read_fleet(state::State& state) {
 }  // namespace
 
 asio::awaitable<state::Result<topology::DiscoveryMemory>> load_recorded_fleet(StateClient& state) {
-  auto memory = co_await state.ask(read_fleet);
-  co_return memory;
+  co_return co_await state.ask(read_fleet);
 }
 
 std::shared_ptr<const topology::Topology> recorded_topology(

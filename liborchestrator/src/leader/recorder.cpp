@@ -9,6 +9,7 @@
 #include "leader/recorded_fleet.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/try.hpp"
 #include "state/layout.hpp"
 #include "state/proposal.hpp"
 #include "topology/stored_observation.hpp"
@@ -115,10 +116,7 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::Impl::load()
     co_return memory;
   }
   const auto all_clusters = [](state::State& state) { return state.all<state::ClusterRecord>(); };
-  const auto clusters = co_await state_.ask(all_clusters);
-  if (!clusters) {
-    co_return clusters.error();
-  }
+  CO_TRY_ASSIGN(const auto clusters, co_await state_.ask(all_clusters));
   for (const auto& observation : memory->observations) {
     auto& row = rows_[observation.key];
     row.observation.instance = observation.instance;
@@ -128,7 +126,7 @@ asio::awaitable<state::Result<topology::DiscoveryMemory>> Recorder::Impl::load()
     row.observation.left_master = observation.left_master;
     row.cluster_id = memory->cluster_ids.at(observation.key);
   }
-  for (const auto& cluster : *clusters) {
+  for (const auto& cluster : clusters) {
     clusters_.emplace(cluster.id, cluster);
   }
   co_return memory;

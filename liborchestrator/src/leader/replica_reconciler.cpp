@@ -72,8 +72,7 @@ asio::awaitable<bool> ReplicaReconciler::may_write() {
   if (stopped_ || !may_write_) {
     co_return !stopped_;
   }
-  const bool is_allowed = co_await may_write_();
-  co_return is_allowed;
+  co_return co_await may_write_();
 }
 
 asio::awaitable<void> ReplicaReconciler::watch() {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -27,11 +28,8 @@ void StoreSet::Member::stop() const {
 }
 
 kvstore::Result<void> StoreSet::open() {
-  auto stores = configured_stores(settings_);
-  if (!stores) {
-    return stores.error();
-  }
-  configured_ = std::move(*stores);
+  TRY_ASSIGN(auto stores, configured_stores(settings_));
+  configured_ = std::move(stores);
   configured_.insert(configured_.end(), targets_.begin(), targets_.end());
   update();
   return {};
@@ -161,8 +159,7 @@ asio::awaitable<void> StoreSet::refresh_datacenters() {
     if (known == keys_.datacenters().end() || known->second != Datacenter::retired) {
       continue;
     }
-    const bool has_returned = co_await is_available(name);
-    if (has_returned) {
+    if (co_await is_available(name)) {
       log_info("retired Consul data center {} answers again; masters are published there", name);
       keys_.set_datacenter(name, Datacenter::in_use);
       update();
@@ -179,8 +176,7 @@ asio::awaitable<topology::Result<KeyRegistry::Change>> StoreSet::retirement_of(s
   if (!is_kind && std::ranges::count(datacenters(), name) == 0) {
     co_return topology::make_error(refused, "no store or data center " + name + " has keys; kv-status lists them");
   }
-  const bool is_in_use = co_await is_available(name);
-  if (is_in_use) {
+  if (co_await is_available(name)) {
     co_return topology::make_error(refused,
                                    "data center " + name + " answers, and ConsulCrossDataCenterDistribution is set");
   }

@@ -4,6 +4,7 @@
 #include "leader/configured_stores.hpp"
 #include "leader/store_status.hpp"
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "routing/command_target.hpp"
 
 namespace orchestrator {
@@ -85,11 +86,9 @@ void StreamTargets::add(const std::shared_ptr<kvstore::KvStore>& store, const kv
 }
 
 kvstore::Result<void> StreamTargets::open(const KvSettings& settings, const Publishing::MayWrite& may_write) {
-  auto stores = settings.cluster_stream_prefix.empty() ? std::vector<ConfiguredStore>() : configured_stores(settings);
-  if (!stores) {
-    return stores.error();
-  }
-  for (const auto& each : *stores) {
+  TRY_ASSIGN(auto stores,
+             settings.cluster_stream_prefix.empty() ? std::vector<ConfiguredStore>() : configured_stores(settings));
+  for (const auto& each : stores) {
     const kvstore::PublisherOptions options{.prefix = settings.cluster_stream_prefix,
                                             .max_keys_per_write = each.max_keys_per_write,
                                             .may_write = may_write};

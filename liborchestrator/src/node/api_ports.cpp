@@ -10,6 +10,7 @@
 
 #include "configuration/address.hpp"
 #include "leader/routing_targets.hpp"
+#include "net/try.hpp"
 #include "node/node_registry.hpp"
 
 namespace orchestrator {
@@ -64,8 +65,7 @@ asio::awaitable<api::Fleet::Probed> DiscoveredFleet::refresh(InstanceKey key) {
   if (!leader_services) {
     co_return not_leading();
   }
-  auto seen = co_await leader_services->discovery().refresh(std::move(key));
-  co_return seen;
+  co_return co_await leader_services->discovery().refresh(std::move(key));
 }
 
 bool DiscoveredFleet::forget(const InstanceKey& key) {
@@ -95,8 +95,7 @@ asio::awaitable<topology::Result<InstanceKey>> DiscoveredFleet::resolve(Instance
   if (!leader_services) {
     co_return not_leading();
   }
-  auto resolved = co_await leader_services->discovery().resolve(std::move(key));
-  co_return resolved;
+  co_return co_await leader_services->discovery().resolve(std::move(key));
 }
 
 InstanceKey DiscoveredFleet::resolved(const InstanceKey& key) const {
@@ -160,8 +159,7 @@ asio::awaitable<topology::Result<std::vector<api::StoreStatus>>> StoreSubmission
   if (!leader_services) {
     co_return not_leading();
   }
-  auto stores = co_await leader_services->publishing().status(std::move(topology), cluster);
-  co_return stores;
+  co_return co_await leader_services->publishing().status(std::move(topology), cluster);
 }
 
 asio::awaitable<topology::Result<void>> StoreSubmission::retire(api::Retirement retirement) {
@@ -169,8 +167,7 @@ asio::awaitable<topology::Result<void>> StoreSubmission::retire(api::Retirement 
   if (!leader_services) {
     co_return not_leading();
   }
-  auto retired = co_await leader_services->publishing().retire(std::move(retirement));
-  co_return retired;
+  co_return co_await leader_services->publishing().retire(std::move(retirement));
 }
 
 asio::awaitable<topology::Result<std::vector<api::ProxyServers>>> StoreSubmission::proxy_servers() {
@@ -178,8 +175,7 @@ asio::awaitable<topology::Result<std::vector<api::ProxyServers>>> StoreSubmissio
   if (!leader_services) {
     co_return not_leading();
   }
-  auto proxies = co_await leader_services->publishing().routing().proxy_servers();
-  co_return proxies;
+  co_return co_await leader_services->publishing().routing().proxy_servers();
 }
 
 std::string StoreSubmission::problem_as(api::ServingRole role, const InstanceKey& instance) const {
@@ -217,10 +213,7 @@ api::GroupControl::Outcome<std::string> ServerGroup::add(std::string address) {
   if (!is_member() && !group_.admits_anybody()) {
     std::vector<state::Command> commands;
     commands.emplace_back(state::PutKeyValue{invitation(wanted)});
-    const auto stored = co_await state_.apply(std::move(commands));
-    if (!stored) {
-      co_return stored.error();
-    }
+    CO_TRY(co_await state_.apply(std::move(commands)));
     const auto deadline = std::chrono::steady_clock::now() + time_to_join;
     boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
     while (!is_member() && std::chrono::steady_clock::now() < deadline) {

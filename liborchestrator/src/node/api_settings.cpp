@@ -9,6 +9,7 @@
 
 #include "hooks/hook_list.hpp"
 #include "http/node_address.hpp"
+#include "net/try.hpp"
 #include "settings/recovery_policies.hpp"
 #include "shared/http_encoding.hpp"
 
@@ -205,12 +206,9 @@ http::Question member_question(const Configuration& configuration, const std::st
 
 http::Result<http::Forwarding> forwarding(boost::asio::any_io_executor executor, const Configuration& configuration,
                                           std::string node_name) {
-  auto client = http::LeaderClient::make(std::move(executor), leader_client_options(configuration));
-  if (!client) {
-    return client.error();
-  }
+  TRY_ASSIGN(auto client, http::LeaderClient::make(std::move(executor), leader_client_options(configuration)));
   http::Forwarding made;
-  made.client = std::move(*client);
+  made.client = std::move(client);
   made.node_name = std::move(node_name);
   made.url_prefix = configuration.http.url_prefix;
   return made;

@@ -13,6 +13,7 @@
 #include "group/damaged_log.hpp"
 #include "group/node_ports.hpp"
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "node/go_import.hpp"
 #include "node/go_state.hpp"
 #include "node/state_access.hpp"
@@ -57,10 +58,7 @@ state::Result<std::string> set_file_aside(const std::filesystem::path& file) {
 state::Result<std::string> set_tables_aside(const Configuration& configuration, const state::MysqlOptions& options) {
   auto prefix = mark_of_now() + "-";
   std::replace(prefix.begin(), prefix.end(), '-', '_');
-  const auto done = state::set_mysql_state_aside(options, prefix);
-  if (!done) {
-    return done.error();
-  }
+  TRY(state::set_mysql_state_aside(options, prefix));
   return fmt::format("tables {}... of {}", prefix, backend_name(configuration));
 }
 
@@ -92,12 +90,9 @@ state::Result<std::unique_ptr<state::State>> begin_anew(const Configuration& con
       return state::make_error(state::Errc::io_error, noted.error().message());
     }
   }
-  const auto aside = set_aside(configuration, owner);
-  if (!aside) {
-    return aside.error();
-  }
+  TRY_ASSIGN(const auto aside, set_aside(configuration, owner));
   log_warning("{}, so this node {}; the state it had is kept in {}", reason,
-              log_is_lost ? "rejoins its group" : "rebuilds its state from log and snapshots", *aside);
+              log_is_lost ? "rejoins its group" : "rebuilds its state from log and snapshots", aside);
   return state_in(open_database(configuration, owner));
 }
 
@@ -160,10 +155,7 @@ state::Result<std::unique_ptr<state::State>> open_empty_state(const Configuratio
 state::Result<std::unique_ptr<state::State>> open_state(const Configuration& configuration,
                                                         const std::filesystem::path& log_folder,
                                                         const StateOwner& owner) {
-  const auto checked = check_earlier_log(configuration, log_folder);
-  if (!checked) {
-    return checked.error();
-  }
+  TRY(check_earlier_log(configuration, log_folder));
   const bool can_be_made_anew = has_log(log_folder) || has_others(configuration);
   auto opened = state_in(open_database(configuration, owner));
   if (!opened) {
@@ -171,11 +163,8 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
     const std::string reason = opened.error().message();
     return is_incomplete && can_be_made_anew ? begin_anew(configuration, log_folder, owner, reason) : std::move(opened);
   }
-  const auto applied = (*opened)->applied();
-  if (!applied) {
-    return applied.error();
-  }
-  if (*applied == 0 && !has_log(log_folder) && configuration.backend.kind == BackendKind::mysql) {
+  TRY_ASSIGN(const auto applied, (*opened)->applied());
+  if (applied == 0 && !has_log(log_folder) && configuration.backend.kind == BackendKind::mysql) {
     const auto imported = import_go_schema(**opened, configuration);
     if (!imported) {
       return state::Error{imported.error().code, "cannot import the Go program's state: " + imported.error().context};
@@ -184,7 +173,7 @@ state::Result<std::unique_ptr<state::State>> open_state(const Configuration& con
       log_warning("{}", *imported);
     }
   }
-  if (*applied == 0 || has_log(log_folder) || takes_turns(configuration)) {
+  if (applied == 0 || has_log(log_folder) || takes_turns(configuration)) {
     return opened;
   }
   if (!can_be_made_anew) {

@@ -12,6 +12,7 @@
 #include "group/node_ports.hpp"
 #include "group/old_group_check.hpp"
 #include "group/survivor_log.hpp"
+#include "net/try.hpp"
 #include "node/backend.hpp"
 #include "node/settings_data.hpp"
 #include "node/state_access.hpp"
@@ -98,32 +99,26 @@ group::Result<std::string> found(const Configuration& configuration, const group
 }
 
 group::Result<std::string> found_from_backup(const Configuration& configuration, const std::filesystem::path& file) {
-  const auto bytes = read_backup_file(file);
-  if (!bytes) {
-    return bytes.error();
-  }
-  auto backup = group::decode_backup(*bytes);
+  TRY_ASSIGN(const auto bytes, read_backup_file(file));
+  auto backup = group::decode_backup(bytes);
   if (!backup) {
     return founding_refusal(file.string() + " " + backup.error().context);
   }
-  const auto options = options_of_stopped_node(configuration);
-  if (!options) {
-    return options.error();
-  }
-  if (group::has_log(options->folder) || std::filesystem::exists(options->folder / "snapshots")) {
+  TRY_ASSIGN(const auto options, options_of_stopped_node(configuration));
+  if (group::has_log(options.folder) || std::filesystem::exists(options.folder / "snapshots")) {
     return founding_refusal(
         fmt::format("{} is not empty. Stop the server and move the directory away, or use refound to keep "
                     "the state that is in it",
-                    options->folder.string()));
+                    options.folder.string()));
   }
   group::NodeIdentity original;
   original.group = backup->group;
   original.configuration = backup->manifest.meta.configuration;
-  const auto answers = group::ask_old_group(*options, original.configuration);
-  if (auto blocker = group::restore_blocker(original, options->configured, answers); !blocker.empty()) {
+  const auto answers = group::ask_old_group(options, original.configuration);
+  if (auto blocker = group::restore_blocker(original, options.configured, answers); !blocker.empty()) {
     return founding_refusal(std::move(blocker));
   }
-  auto report = found(configuration, *options, {std::move(*backup), original.configuration, {}});
+  auto report = found(configuration, options, {std::move(*backup), original.configuration, {}});
   if (report) {
     *report +=
         "API tokens have ended, so create new ones. Browser logins and tokens of release 0.7 that were revoked after "
@@ -136,29 +131,23 @@ group::Result<std::string> found_from_survivor(const Configuration& configuratio
   if (!configuration.raft.enabled) {
     return founding_refusal("RaftEnabled is not set, so this server has no group");
   }
-  const auto options = options_of_stopped_node(configuration);
-  if (!options) {
-    return options.error();
-  }
-  const auto survivor = group::read_survivor(*options);
+  TRY_ASSIGN(const auto options, options_of_stopped_node(configuration));
+  const auto survivor = group::read_survivor(options);
   if (!survivor) {
     return founding_refusal(survivor.error().context +
                             ". Run refound on a stopped node that has its data, or restore a backup");
   }
   const consensus::Configuration& members = survivor->identity.configuration;
-  if (auto blocker = group::refound_blocker(survivor->identity, group::ask_old_group(*options, members));
+  if (auto blocker = group::refound_blocker(survivor->identity, group::ask_old_group(options, members));
       !blocker.empty()) {
     return founding_refusal(std::move(blocker));
   }
-  auto backup = group::decode_backup(survivor->backup);
-  if (!backup) {
-    return backup.error();
-  }
-  group::Founding founding{std::move(*backup), members, {}};
+  TRY_ASSIGN(auto backup, group::decode_backup(survivor->backup));
+  group::Founding founding{std::move(backup), members, {}};
   for (const consensus::Member& member : members.members()) {
     founding.former_addresses.push_back(member.address);
   }
-  auto report = found(configuration, *options, std::move(founding));
+  auto report = found(configuration, options, std::move(founding));
   if (report && !survivor->damage.empty()) {
     *report += fmt::format("Warning: the log was damaged, so recent changes may be missing: {}\n", survivor->damage);
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/api_token.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -17,12 +18,10 @@ boost::asio::awaitable<state::Result<void>> complete_earlier_restoration(group::
   const auto caught_up = co_await group.catch_up(std::chrono::hours(1));  // the snapshot may be large
   if (!caught_up) co_return state::Error{caught_up.error().code, caught_up.error().context};
   const auto stored_id = [](state::State& state) { return state.value_of(std::string(state::restoration_key)); };
-  const auto stored = co_await client.ask(stored_id);
-  if (!stored) co_return stored.error();
-  if (stored->has_value()) co_return state::Result<void>();
+  CO_TRY_ASSIGN(const auto stored, co_await client.ask(stored_id));
+  if (stored.has_value()) co_return state::Result<void>();
   const auto all_rows = [](state::State& state) { return state.all<state::KeyValue>(); };
-  const auto rows = co_await client.ask(all_rows);
-  if (!rows) co_return rows.error();
+  CO_TRY_ASSIGN(const auto rows, co_await client.ask(all_rows));
 
   // Everything that the node has written since the restore carries the id "".
   const std::string id = found == StateAtStart::empty ? status.group_id : "";
@@ -30,15 +29,14 @@ boost::asio::awaitable<state::Result<void>> complete_earlier_restoration(group::
   // The log of a restored node begins at the time of the restore, in microseconds: see group/founding.cpp.
   const std::chrono::microseconds founded(static_cast<std::int64_t>(status.configuration_index));
   const std::chrono::sys_seconds restored_at(std::chrono::floor<std::chrono::seconds>(founded));
-  for (const auto& row : *rows) {
+  for (const auto& row : rows) {
     auto token = row.key.starts_with(api::api_token_rows) ? api::parse_api_token_row(row) : std::nullopt;
     if (token && token->restoration && token->created_at < restored_at) {
       token->restoration = "before " + status.group_id;
       commands.emplace_back(state::PutKeyValue{api::api_token_row(*token)});
     }
   }
-  const auto applied = co_await client.apply(std::move(commands));
-  if (!applied) co_return applied.error();
+  CO_TRY(co_await client.apply(std::move(commands)));
   co_return state::Result<void>();
 }
 

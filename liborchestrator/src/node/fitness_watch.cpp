@@ -136,8 +136,7 @@ asio::awaitable<std::string> FitnessWatch::compare(std::string voter, Fitness ow
   if (own.refusing_servers.size() > other.refusing_servers.size()) {
     const auto server = *std::ranges::find_if(own.refusing_servers,
                                               [&](const auto& each) { return !other.refusing_servers.contains(each); });
-    const bool is_accepted = co_await logs_in(voter, server, deadline);
-    if (!is_accepted) own.refusing_servers = other.refusing_servers;
+    if (!co_await logs_in(voter, server, deadline)) own.refusing_servers = other.refusing_servers;
   }
   co_return why_fitter(other, own);
 }

@@ -7,6 +7,7 @@
 
 #include "group/node_ports.hpp"
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "node/go_state.hpp"
 #include "orchestrator/detail/text.hpp"
 
@@ -59,13 +60,11 @@ boost::asio::awaitable<state::Result<void>> GoMigration::import_as_leader() {
     const auto progress = state.value_of(go_import_key);
     if (!progress) return progress.error();
     if (*progress) return **progress == "begun";
-    const auto instances = state.all<state::InstanceRecord>();
-    if (!instances) return instances.error();
-    return instances->empty();
+    TRY_ASSIGN(const auto instances, state.all<state::InstanceRecord>());
+    return instances.empty();
   };
-  const auto is_due = co_await client_.ask(query);
-  if (!is_due) co_return is_due.error();
-  if (!*is_due) co_return state::Result<void>();
+  CO_TRY_ASSIGN(const auto is_due, co_await client_.ask(query));
+  if (!is_due) co_return state::Result<void>();
   auto commands = tables_->commands;
   commands.insert(commands.begin(), state::PutKeyValue{{go_import_key, "begun"}});
   commands.emplace_back(state::PutKeyValue{{go_import_key, "done"}});

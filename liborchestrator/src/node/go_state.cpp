@@ -12,6 +12,7 @@
 
 #include "group/node_ports.hpp"
 #include "group/state_client.hpp"
+#include "net/try.hpp"
 #include "node/go_tables.hpp"
 #include "settings/group_settings.hpp"
 #include "shared/durable_file.hpp"
@@ -34,12 +35,11 @@ boost::asio::awaitable<std::string> commit_imported(group::Group& node, StateCli
 
 state::Result<void> write_imported(const Configuration& configuration, const std::string& file,
                                    const std::vector<state::Command>& commands) {
-  auto database = state::open_sqlite({.file = file});
-  if (!database) return database.error();
+  TRY_ASSIGN(auto database, state::open_sqlite({.file = file}));
   auto options = named_group_options(configuration, machine_name());
   if (!options) return state::make_error(state::Errc::io_error, options.error().message());
   boost::asio::io_context context{1};
-  state::State imported(std::move(*database));
+  state::State imported(std::move(database));
   state::ReplicatedState machine(imported);
   state::StateService queries(imported);
   group::Group node(context.get_executor(), std::move(*options), machine, {});
@@ -81,12 +81,11 @@ state::Result<std::string> import_go_state(const Configuration& configuration) {
     return state::make_error(state::Errc::invalid_argument,
                              "the import was interrupted; start once without RaftEnabled");
   }
-  const auto found = read_go_backend(configuration);
-  if (!found) return found.error();
-  const auto& tables = *found;
+  TRY_ASSIGN(const auto found, read_go_backend(configuration));
+  const auto& tables = found;
   if (!tables) return state::make_error(state::Errc::io_error, original + " is missing or cannot be read");
   if (const auto code = group::write_durably(marker, "")) return state::Error{code, marker.string()};
-  if (const auto written = write_imported(configuration, file, tables->commands); !written) return written.error();
+  TRY(write_imported(configuration, file, tables->commands));
   std::filesystem::remove(marker);
   if (const auto code = group::sync_directory(std::filesystem::absolute(marker).parent_path())) {
     return state::Error{code, marker.string()};
@@ -101,8 +100,7 @@ boost::asio::awaitable<state::Result<void>> apply_in_batches(StateClient& client
   for (std::size_t at = 0; at < commands.size(); at += import_batch_size) {
     const auto part = std::span(commands).subspan(at, std::min(import_batch_size, commands.size() - at));
     std::vector<state::Command> batch(part.begin(), part.end());
-    const auto applied = co_await client.apply(std::move(batch), group::Repetition::harmless, proposer);
-    if (!applied) co_return applied.error();
+    CO_TRY(co_await client.apply(std::move(batch), group::Repetition::harmless, proposer));
   }
   co_return state::Result<void>();
 }

@@ -16,6 +16,7 @@
 #include "api/v3/api_v3.hpp"
 #include "logging/log.hpp"
 #include "logging/logged_tasks.hpp"
+#include "net/try.hpp"
 #include "node/api_settings.hpp"
 #include "node/backend.hpp"
 #include "node/state_access.hpp"
@@ -123,21 +124,15 @@ http::Result<std::optional<http::Forwarding>> HttpService::make_forwarding() {
   if (!parts_.configuration.raft.enabled && !takes_turns(parts_.configuration)) {
     return std::optional<http::Forwarding>();
   }
-  auto made = forwarding(executor_, parts_.configuration, parts_.group.status().name);
-  if (!made) {
-    return made.error();
-  }
-  made->leadership = [this] { return parts_.health.leadership(); };
-  return std::optional(std::move(*made));
+  TRY_ASSIGN(auto made, forwarding(executor_, parts_.configuration, parts_.group.status().name));
+  made.leadership = [this] { return parts_.health.leadership(); };
+  return std::optional(std::move(made));
 }
 
 http::Result<void> HttpService::start() {
   const auto& configuration = parts_.configuration;
   services_ = make_services();
-  auto forwarding = make_forwarding();
-  if (!forwarding) {
-    return forwarding.error();
-  }
+  TRY_ASSIGN(auto forwarding, make_forwarding());
   auto hooks = api::make_hooks(services_);
   hooks.answered = [&metrics = parts_.metrics](const http::RunningRequest& request, unsigned status) {
     metrics.request_answered(request.route, status, std::chrono::steady_clock::now() - request.since);
@@ -148,7 +143,7 @@ http::Result<void> HttpService::start() {
   auto router = make_router();
   auto events = api::add_event_routes(router, services_, configuration.http.url_prefix);
   application_.emplace(std::move(router), authentication_policy(configuration, parts_.group.api_key()),
-                       std::move(hooks), std::move(*forwarding));
+                       std::move(hooks), std::move(forwarding));
   auto options = http_options(configuration);
   options.log = [](const std::string& line) { log_warning("{}", line); };
   options.events = std::move(events);

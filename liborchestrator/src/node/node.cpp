@@ -14,6 +14,7 @@
 #include "leader/configured_stores.hpp"
 #include "logging/log.hpp"
 #include "net/tasks.hpp"
+#include "net/try.hpp"
 #include "node/backend.hpp"
 #include "node/embedded_ports.hpp"
 #include "node/go_state.hpp"
@@ -134,7 +135,7 @@ class Node::Impl final : public Control {
     while (true) {
       const auto end = run_node(settings_, options_, mailbox_, start);
       if (!end.superseded_at.empty()) {
-        if (auto moved = set_superseded_data_aside(configuration, end.superseded_at); !moved) return moved;
+        TRY(set_superseded_data_aside(configuration, end.superseded_at));
       }
       start.delay = end.has_stepped_down ? takeover_pause : std::chrono::seconds(0);
       if (end.begins_anew) {
@@ -175,9 +176,8 @@ NodeResult<std::unique_ptr<Node>> Node::launch(const Settings& settings, NodeOpt
   if (const auto checked = check_own_stores(data.configuration.kv); !checked) {
     return NodeError{NodeErrc::invalid_argument, checked.error().context};
   }
-  const auto ports = checked_ports(options.ports);
-  if (!ports) return ports.error();
-  data.configuration.ports = *ports;
+  TRY_ASSIGN(const auto ports, checked_ports(options.ports));
+  data.configuration.ports = ports;
   if (!is_one_word(options.token)) return NodeError{NodeErrc::invalid_argument, "the token must be one word"};
   if (discards_exit_statuses()) {
     return NodeError{NodeErrc::invalid_argument,

@@ -315,12 +315,10 @@ asio::awaitable<bool> Run::start() {
   if (!made) {
     co_return false;
   }
-  const bool started = co_await start_group();
-  if (!started) {
+  if (!co_await start_group()) {
     co_return false;
   }
-  const bool serves = co_await serve();
-  co_return serves;
+  co_return co_await serve();
 }
 
 asio::awaitable<bool> Run::start_group() {

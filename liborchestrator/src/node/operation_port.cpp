@@ -17,8 +17,7 @@ boost::asio::awaitable<topology::Result<topology::supervisor::OperationResult>> 
   auto& supervisor = services->supervisor();
   auto work =
       mode == api::RunMode::dry_run ? supervisor.dry_run(std::move(request)) : supervisor.run(std::move(request));
-  auto result = co_await std::move(work);
-  co_return result;
+  co_return co_await std::move(work);
 }
 
 boost::asio::awaitable<api::Operations::WhatIf> LeaderOperations::what_if(std::set<topology::InstanceKey> dead) {
@@ -26,8 +25,7 @@ boost::asio::awaitable<api::Operations::WhatIf> LeaderOperations::what_if(std::s
   if (!services) {
     co_return not_leading();
   }
-  auto clusters = co_await services->supervisor().what_if(std::move(dead));
-  co_return clusters;
+  co_return co_await services->supervisor().what_if(std::move(dead));
 }
 
 boost::asio::awaitable<topology::Result<topology::supervisor::DrainResult>> LeaderOperations::drain(
@@ -48,8 +46,7 @@ boost::asio::awaitable<topology::Result<std::string>> LeaderOperations::acknowle
   if (!services) {
     co_return not_leading();
   }
-  auto errant = co_await services->supervisor().acknowledge_errant(std::move(replica));
-  co_return errant;
+  co_return co_await services->supervisor().acknowledge_errant(std::move(replica));
 }
 
 boost::asio::awaitable<topology::Result<void>> LeaderOperations::add_member(topology::InstanceKey server,
@@ -58,8 +55,7 @@ boost::asio::awaitable<topology::Result<void>> LeaderOperations::add_member(topo
   if (!services) {
     co_return not_leading();
   }
-  auto added = co_await services->supervisor().add_member(std::move(server), std::move(master));
-  co_return added;
+  co_return co_await services->supervisor().add_member(std::move(server), std::move(master));
 }
 
 bool LeaderOperations::has_background_hook(const std::string& recovery_uid) const {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 #include "state/state.hpp"
 #include "topology/text.hpp"
@@ -80,11 +81,8 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
   }
   std::vector<state::Answer> given;
   if (!sent.empty()) {
-    auto applied = co_await state_.apply(std::move(sent), repetition);
-    if (!applied) {
-      co_return applied.error();
-    }
-    given = std::move(*applied);
+    CO_TRY_ASSIGN(auto applied, co_await state_.apply(std::move(sent), repetition));
+    given = std::move(applied);
     if (std::ranges::all_of(given, [](const auto& answer) { return answer.outcome == state::Outcome::refused; })) {
       lines.clear();
     }
@@ -105,15 +103,12 @@ GroupOperatorStore::Outcome<std::vector<state::Answer>> GroupOperatorStore::appl
 
 boost::asio::awaitable<state::Result<void>> GroupOperatorStore::refresh() {
   const auto question = [](state::State& state) { return state.annotation_changes(); };
-  auto found = co_await state_.ask(question);
-  if (!found) {
-    co_return found.error();
-  }
-  if (!found->steps.empty()) {
+  CO_TRY_ASSIGN(auto found, co_await state_.ask(question));
+  if (!found.steps.empty()) {
     // Readers notice a change by the new object. The old one is copied only if a reader still holds it.
     annotations_ = annotations_.use_count() == 1 ? std::make_shared<state::Annotations>(std::move(*annotations_))
                                                  : std::make_shared<state::Annotations>(*annotations_);
-    found->apply_to(*annotations_);
+    found.apply_to(*annotations_);
   }
   on_look(*annotations_);
   co_return state::Result<void>{};

@@ -13,8 +13,7 @@ boost::asio::awaitable<topology::Result<api::FailoverReadiness::Clusters>> Leade
   if (!services) {
     co_return not_leading();
   }
-  auto clusters = co_await services->supervisor().readiness(std::move(cluster), settings);
-  co_return clusters;
+  co_return co_await services->supervisor().readiness(std::move(cluster), settings);
 }
 
 boost::asio::awaitable<topology::Result<api::FailoverReadiness::Clusters>>
@@ -23,8 +22,7 @@ LeaderReadiness::readiness_of_recovered_clusters() {
   if (!services) {
     co_return not_leading();
   }
-  auto clusters = co_await services->supervisor().readiness_of_recovered_clusters();
-  co_return clusters;
+  co_return co_await services->supervisor().readiness_of_recovered_clusters();
 }
 
 std::vector<api::PublishedEndpoint> LeaderReadiness::endpoints() const {

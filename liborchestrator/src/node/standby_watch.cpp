@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "leader/recorded_fleet.hpp"
+#include "net/try.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/recovery_policies.hpp"
 
@@ -16,10 +17,9 @@ namespace {
 
 // A cluster is named after its master.
 state::Result<std::vector<std::string>> read_cluster_names(state::State& recorded) {
-  auto clusters = recorded.all<state::ClusterRecord>();
-  if (!clusters) return clusters.error();
+  TRY_ASSIGN(auto clusters, recorded.all<state::ClusterRecord>());
   std::vector<std::string> names;
-  for (auto& cluster : *clusters) names.push_back(std::move(cluster.name));
+  for (auto& cluster : clusters) names.push_back(std::move(cluster.name));
   return names;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "logging/log.hpp"
+#include "net/try.hpp"
 #include "node/backend.hpp"
 #include "state/sqlite/sqlite_database.hpp"
 
@@ -44,11 +45,8 @@ state::Result<std::unique_ptr<state::State>> StateAccess::open(const Configurati
   watch_ = std::make_shared<state::MysqlOwnerWatch>(database_options(configuration, self), [this] {
     asio::post(executor_, [this] { events_.on_owner_changed("the state's database is free"); });
   });
-  auto empty = state::open_sqlite({.file = ":memory:"});
-  if (!empty) {
-    return empty.error();
-  }
-  return std::make_unique<state::State>(std::move(*empty));
+  TRY_ASSIGN(auto empty, state::open_sqlite({.file = ":memory:"}));
+  return std::make_unique<state::State>(std::move(empty));
 }
 
 void StateAccess::complete(group::GroupOptions& options, const Configuration& configuration) const {

@@ -1,6 +1,7 @@
 // An operation stores a journal or an outcome before its first change, so one that has neither has changed nothing.
 #include "recovery/lost_operations.hpp"
 
+#include "net/try.hpp"
 #include "state/operation_end.hpp"
 
 namespace orchestrator {
@@ -17,10 +18,9 @@ state::Operation without_outcome(const state::Operation& open) {
 
 state::Result<std::vector<state::Command>> commands_to_end_lost(state::State& state,
                                                                 const std::set<std::string>& journaled) {
-  const auto open = state.operations({.is_running = true, .page = {.size = 100'000}});
-  if (!open) return open.error();
+  TRY_ASSIGN(const auto open, state.operations({.is_running = true, .page = {.size = 100'000}}));
   std::vector<state::Command> commands;
-  for (const auto& each : *open) {
+  for (const auto& each : open) {
     if (journaled.contains(each.id)) continue;
     const auto outcome = state.value_of(state::outcome_key(each.id));
     if (!outcome) return outcome.error();

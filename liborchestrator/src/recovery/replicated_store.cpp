@@ -2,6 +2,7 @@
 // and ignore.
 #include "recovery/replicated_store.hpp"
 
+#include "net/try.hpp"
 #include "state/operation_end.hpp"
 
 namespace orchestrator {
@@ -37,12 +38,9 @@ class StateView final : public supervisor::StoreView {
 
  private:
   state::Result<std::map<std::string, std::string>> rows_below(std::string_view prefix) {
-    const auto rows = state_.all<state::KeyValue>();
-    if (!rows) {
-      return rows.error();
-    }
+    TRY_ASSIGN(const auto rows, state_.all<state::KeyValue>());
     std::map<std::string, std::string> found;
-    for (const auto& row : *rows) {
+    for (const auto& row : rows) {
       if (row.key.starts_with(prefix)) {
         found.emplace(row.key.substr(prefix.size()), row.value);
       }

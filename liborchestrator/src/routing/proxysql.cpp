@@ -9,6 +9,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "configuration/address.hpp"
+#include "net/try.hpp"
 #include "net/wake_up.hpp"
 #include "topology/detail/instance_name.hpp"
 
@@ -71,17 +72,18 @@ void Proxy::assign_single_pair() {
 }
 
 Proxy::Done Proxy::read(Deadline deadline) {
-  auto done = co_await admin_.read(deadline);
-  if (done && settings_.writer_hostgroup != 0) {
+  CO_TRY(co_await admin_.read(deadline));
+  if (settings_.writer_hostgroup != 0) {
     assign_single_pair();
   }
-  if (done && clusters_.empty()) {
-    done = kvstore::make_error(kvstore::Errc::not_found,
-                               fmt::format("{}: no known server is in hostgroup {}; add the master to it, discover its "
-                                           "cluster, or set ProxySQLHostgroups",
-                                           name_, settings_.writer_hostgroup));
+  if (clusters_.empty()) {
+    co_return kvstore::make_error(
+        kvstore::Errc::not_found,
+        fmt::format("{}: no known server is in hostgroup {}; add the master to it, discover its "
+                    "cluster, or set ProxySQLHostgroups",
+                    name_, settings_.writer_hostgroup));
   }
-  co_return done;
+  co_return kvstore::Result<void>();
 }
 
 Hostgroups Proxy::hostgroups_of(const std::string& alias) const {
@@ -177,8 +179,7 @@ Proxy::Done Proxy::set_readers(std::string alias, std::vector<InstanceKey> repli
     }
     return groups.reader ? proxysql::set_readers(tables.memory, groups, wanted) : Statements();
   };
-  auto done = co_await admin_.change(std::move(plan), Admin::Saving::to_disk, deadline);
-  co_return done;
+  co_return co_await admin_.change(std::move(plan), Admin::Saving::to_disk, deadline);
 }
 
 // The pause is not saved: a proxy that restarts has no statements to hold back.
@@ -216,8 +217,7 @@ Proxy::Done Proxy::resume(std::string alias, Deadline deadline) {
   Admin::Plan plan = [&](const Tables& tables) -> kvstore::Result<Statements> {
     return resume_writers(tables.memory, hostgroup);
   };
-  auto done = co_await admin_.change(std::move(plan), Admin::Saving::to_disk, deadline);
-  co_return done;
+  co_return co_await admin_.change(std::move(plan), Admin::Saving::to_disk, deadline);
 }
 
 // The value is not saved, because that would also save whatever an operator is trying out.
@@ -241,31 +241,23 @@ Proxy::Done Proxy::disable_retries(Deadline deadline) {
 
 Proxy::Done Proxy::examine(Deadline deadline) {
   // After PROXYSQL READONLY, even a statement that matches no row fails.
-  const auto written = co_await admin_.query("UPDATE mysql_servers SET port = port WHERE 0", deadline);
-  if (!written) {
-    co_return written.error();
-  }
-  const auto pairs =
-      co_await admin_.query("SELECT writer_hostgroup, reader_hostgroup FROM mysql_replication_hostgroups", deadline);
-  if (!pairs) {
-    co_return pairs.error();
-  }
+  CO_TRY(co_await admin_.query("UPDATE mysql_servers SET port = port WHERE 0", deadline));
+  CO_TRY_ASSIGN(
+      const auto pairs,
+      co_await admin_.query("SELECT writer_hostgroup, reader_hostgroup FROM mysql_replication_hostgroups", deadline));
   monitored_.clear();
-  for (std::size_t at = 0; at < pairs->size(); ++at) {
-    monitored_.insert(pairs->row(at).number<int>("writer_hostgroup").value_or(-1));
-    monitored_.insert(pairs->row(at).number<int>("reader_hostgroup").value_or(-1));
+  for (std::size_t at = 0; at < pairs.size(); ++at) {
+    monitored_.insert(pairs.row(at).number<int>("writer_hostgroup").value_or(-1));
+    monitored_.insert(pairs.row(at).number<int>("reader_hostgroup").value_or(-1));
   }
   // global_variables also shows values that have not been loaded.
   const auto question = fmt::format(
       "SELECT variable_name FROM runtime_global_variables WHERE variable_name IN ({}, {}) AND variable_value <> '0'",
       literal(zero_variables[0].name), literal(zero_variables[1].name));
-  const auto variables = co_await admin_.query(question, deadline);
-  if (!variables) {
-    co_return variables.error();
-  }
+  CO_TRY_ASSIGN(const auto variables, co_await admin_.query(question, deadline));
   nonzero_.clear();
-  for (std::size_t at = 0; at < variables->size(); ++at) {
-    nonzero_.emplace(variables->row(at).text("variable_name"));
+  for (std::size_t at = 0; at < variables.size(); ++at) {
+    nonzero_.emplace(variables.row(at).text("variable_name"));
   }
   co_return kvstore::Result<void>();
 }

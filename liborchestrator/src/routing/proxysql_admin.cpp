@@ -6,6 +6,7 @@
 
 #include "net/as_result.hpp"
 #include "net/tasks.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::proxysql {
 
@@ -101,36 +102,22 @@ Admin::Outcome<topology::mysql::ResultSet> Admin::execute(std::string statement,
 }
 
 Admin::Outcome<topology::mysql::ResultSet> Admin::query(std::string statement, Deadline deadline) {
-  const auto turn = co_await take_turn(deadline);
-  if (!turn) {
-    co_return turn.error();
-  }
-  auto result = co_await execute(std::move(statement), deadline);
-  co_return result;
+  CO_TRY(co_await take_turn(deadline));
+  co_return co_await execute(std::move(statement), deadline);
 }
 
 Admin::Outcome<void> Admin::read_tables(Deadline deadline) {
   auto statement = selection_of("runtime_mysql_servers");
-  const auto runtime = co_await execute(std::move(statement), deadline);
-  if (!runtime) {
-    co_return runtime.error();
-  }
+  CO_TRY_ASSIGN(const auto runtime, co_await execute(std::move(statement), deadline));
   statement = selection_of("mysql_servers");
-  const auto memory = co_await execute(std::move(statement), deadline);
-  if (!memory) {
-    co_return memory.error();
-  }
-  tables_ = {decode_rows(*runtime), decode_rows(*memory)};
+  CO_TRY_ASSIGN(const auto memory, co_await execute(std::move(statement), deadline));
+  tables_ = {decode_rows(runtime), decode_rows(memory)};
   co_return kvstore::Result<void>();
 }
 
 Admin::Outcome<void> Admin::read(Deadline deadline) {
-  const auto turn = co_await take_turn(deadline);
-  if (!turn) {
-    co_return turn.error();
-  }
-  auto done = co_await read_tables(deadline);
-  co_return done;
+  CO_TRY(co_await take_turn(deadline));
+  co_return co_await read_tables(deadline);
 }
 
 // The read_only monitor changes only the runtime table, so a LOAD would undo its moves in all hostgroups.
@@ -140,21 +127,18 @@ Admin::Outcome<void> Admin::keep_moves_of_monitor(Deadline deadline) {
     co_return monitored ? kvstore::Result<void>() : monitored.error();
   }
   // The runtime table lacks the OFFLINE_HARD rows, so they are put back.
-  const auto offline = co_await execute("SELECT * FROM mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'", deadline);
-  if (!offline) {
-    co_return offline.error();
-  }
+  CO_TRY_ASSIGN(const auto offline,
+                co_await execute("SELECT * FROM mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'", deadline));
   auto copied = co_await execute("SAVE MYSQL SERVERS FROM RUNTIME", deadline);
-  if (copied && !offline->empty()) {
-    auto statement = insertion_of(*offline);
+  if (copied && !offline.empty()) {
+    auto statement = insertion_of(offline);
     const auto limit = steady_clock::now() + statement_timeout;
     copied = co_await execute(std::move(statement), limit);
   }
   if (!copied) {
     co_return copied.error();
   }
-  auto done = co_await read_tables(deadline);
-  co_return done;
+  co_return co_await read_tables(deadline);
 }
 
 // It takes about 100 ms, so of several changes only the last one saves.
@@ -176,14 +160,11 @@ Admin::Outcome<void> Admin::change(Plan plan, Saving saving, Deadline deadline) 
     co_return turn.error();
   }
   auto done = co_await keep_moves_of_monitor(deadline);
-  auto statements = done ? plan(tables_) : done.error();
-  if (!statements) {
-    co_return statements.error();
-  }
-  statements->emplace_back("LOAD MYSQL SERVERS TO RUNTIME");
+  CO_TRY_ASSIGN(auto statements, done ? plan(tables_) : done.error());
+  statements.emplace_back("LOAD MYSQL SERVERS TO RUNTIME");
   is_unsaved_ = is_unsaved_ || saving == Saving::to_disk;
-  for (std::size_t at = 0; done && at < statements->size(); ++at) {
-    const auto result = co_await execute((*statements)[at], deadline);
+  for (std::size_t at = 0; done && at < statements.size(); ++at) {
+    const auto result = co_await execute((statements)[at], deadline);
     done = result ? done : result.error();
   }
   if (done) {
@@ -199,12 +180,8 @@ Admin::Outcome<void> Admin::save(Deadline deadline) {
   if (!is_unsaved_) {
     co_return kvstore::Result<void>();
   }
-  const auto turn = co_await take_turn(deadline);
-  if (!turn) {
-    co_return turn.error();
-  }
-  auto done = co_await save_if_idle(deadline);
-  co_return done;
+  CO_TRY(co_await take_turn(deadline));
+  co_return co_await save_if_idle(deadline);
 }
 
 }  // namespace orchestrator::proxysql

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kvstore/master_layout.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::proxysql {
@@ -61,14 +62,11 @@ class HostgroupStore final : public kvstore::KvStore {
   awaitable<Result<std::vector<Entry>>> list(std::string folder, Deadline deadline) override;
   awaitable<Result<void>> transact(kvstore::Transaction transaction, Deadline deadline) override;
   awaitable<Result<void>> check_writable(std::string /*key*/, Deadline deadline) override {
-    auto done = co_await proxy_->admin().save(deadline);
-    if (done && role_ == Role::writer) {  // after a failure, advice() names the variable
+    CO_TRY(co_await proxy_->admin().save(deadline));
+    if (role_ == Role::writer) {  // after a failure, advice() names the variable
       [[maybe_unused]] const auto disabled = co_await proxy_->disable_retries(deadline);
     }
-    if (done) {
-      done = co_await proxy_->examine(deadline);
-    }
-    co_return done;
+    co_return co_await proxy_->examine(deadline);
   }
 
  private:
@@ -107,10 +105,7 @@ std::vector<Entry> HostgroupStore::entries_of(const std::string& alias) const {
 }
 
 awaitable<Result<std::vector<Entry>>> HostgroupStore::list(std::string folder, Deadline deadline) {
-  const auto read = co_await proxy_->read(deadline);
-  if (!read) {
-    co_return read.error();
-  }
+  CO_TRY(co_await proxy_->read(deadline));
   std::vector<Entry> entries;
   for (const auto& [alias, hostgroups] : proxy_->clusters()) {
     if (prefix_.starts_with(folder) || prefix_ + alias == folder) {

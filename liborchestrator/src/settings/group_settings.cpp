@@ -11,6 +11,7 @@
 #include "group/damaged_log.hpp"
 #include "group/node_name.hpp"
 #include "logging/log.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator {
 
@@ -65,11 +66,8 @@ group::Result<group::GroupOptions> named_group_options(const Configuration& conf
     options.name = configuration.raft.enabled ? options.address : hostname;
   }
   if (!options.folder.empty()) {
-    auto name = group::kept_node_name(options.folder, options.name);
-    if (!name) {
-      return name.error();
-    }
-    options.name = std::move(*name);
+    TRY_ASSIGN(auto name, group::kept_node_name(options.folder, options.name));
+    options.name = std::move(name);
   }
   return options;
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <stdexcept>
 
+#include "net/try.hpp"
 #include "setup/plan.hpp"
 #include "topology/detail/recommendations.hpp"
 #include "topology/rewind.hpp"
@@ -159,12 +160,10 @@ class AccountPlanner {
   // An account of the configuration keeps its hosts, unless the operator names another.
   Result<void> add(const Credentials& login, const std::string& host, const Privileges& privileges) {
     const bool keeps_hosts = !accounts_.are_new && host == Options().account_host;
-    const auto hosts = keeps_hosts ? hosts_of_account(cluster_, cluster_.master().key, login.user) : std::vector{host};
-    if (!hosts) {
-      return hosts.error();
-    }
+    TRY_ASSIGN(const auto hosts,
+               keeps_hosts ? hosts_of_account(cluster_, cluster_.master().key, login.user) : std::vector{host});
     Result<void> done;
-    for (const auto& each : hosts->empty() || std::ranges::count(*hosts, host) > 0 ? std::vector{host} : *hosts) {
+    for (const auto& each : hosts.empty() || std::ranges::count(hosts, host) > 0 ? std::vector{host} : hosts) {
       done = done ? add_for_host(login, each, privileges) : done;
     }
     return done;
@@ -178,14 +177,11 @@ class AccountPlanner {
     const auto of_master = grants_on(cluster_.master().key, account);
     for (auto server = cluster_.servers().rbegin(); server != cluster_.servers().rend(); ++server) {
       const bool is_master = &*server == &cluster_.master();
-      const auto grants = is_master || !of_master ? of_master : grants_on(server->key, account);
-      if (!grants) {
-        return grants.error();
-      }
+      TRY_ASSIGN(const auto grants, is_master || !of_master ? of_master : grants_on(server->key, account));
       // An earlier run's CREATE USER would stop the replica when it arrives.
-      const bool is_on_its_way = grants->empty() && !of_master->empty() && is_behind(cluster_, *server);
+      const bool is_on_its_way = grants.empty() && !of_master->empty() && is_behind(cluster_, *server);
       if (is_master || (!is_logged_ && !is_on_its_way)) {
-        add_steps(server->key, account, *grants, privileges);
+        add_steps(server->key, account, grants, privileges);
       }
     }
     return {};
@@ -269,13 +265,13 @@ Result<Steps> plan_accounts(Cluster& cluster, const Options& options, const Acco
   privileges["mysql.user"] = {master.version.is_mariadb() ? "SELECT (Host, User, plugin, ssl_type)"
                                                           : "SELECT (Host, User, account_locked, plugin, ssl_type)"};
   AccountPlanner planner(cluster, options, accounts);
-  auto done = options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>();
-  done = done ? planner.add(accounts.topology, options.account_host, privileges) : done;
-  if (done && !accounts.replication.user.empty()) {
-    done = planner.add(accounts.replication, replication_host(options), {{"*.*", {"REPLICATION SLAVE"}}});
+  TRY(options.replication_host.empty() ? check_replication_host(cluster, options.account_host) : Result<void>());
+  TRY(planner.add(accounts.topology, options.account_host, privileges));
+  if (!accounts.replication.user.empty()) {
+    TRY(planner.add(accounts.replication, replication_host(options), {{"*.*", {"REPLICATION SLAVE"}}}));
   }
-  if (!done || planner.steps.empty()) {
-    return done ? Result<Steps>(Steps()) : done.error();
+  if (planner.steps.empty()) {
+    return Result<Steps>(Steps());
   }
   if (master.read_only && !options.standby) {
     return failure("the master {} is read-only; make it writable first", master.key.to_string());

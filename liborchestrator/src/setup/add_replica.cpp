@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "net/try.hpp"
 #include "setup/contents.hpp"
 #include "setup/copies.hpp"
 #include "setup/new_server.hpp"
@@ -90,24 +91,22 @@ class AddReplica final : public Plan::Work {
     const auto filling = !done         ? done.error()
                          : is_member() ? Result<Filling>(Filling::own_position)
                                        : choose_filling(server_, cluster.servers());
-    const auto settings = filling ? plan_replica_settings(cluster, options, server_.instance) : filling.error();
-    if (!settings) {
-      return settings.error();
-    }
-    const auto& lines = settings->option_lines.at(key());
+    TRY_ASSIGN(const auto settings,
+               filling ? plan_replica_settings(cluster, options, server_.instance) : filling.error());
+    const auto& lines = settings.option_lines.at(key());
     needs_lines_ = !lines.empty();
     if (is_member()) {
-      add(settings->steps);
+      add(settings.steps);
     } else if (needs_restart(lines)) {
       return failure("{} needs settings that take a restart; nothing was changed.\n{}", name(),
-                     describe_option_lines(*settings, key(), "then restart it"));
-    } else if (done = add_steps(*filling, settings->steps); !done) {
+                     describe_option_lines(settings, key(), "then restart it"));
+    } else if (done = add_steps(*filling, settings.steps); !done) {
       return done.error();
     }
     return Plan{
         describe(*filling) +
-            describe_option_lines(*settings, key(), needs_restart(lines) ? "then restart it" : "no restart is needed"),
-        shown_steps(), settings->option_lines, nullptr};
+            describe_option_lines(settings, key(), needs_restart(lines) ? "then restart it" : "no restart is needed"),
+        shown_steps(), settings.option_lines, nullptr};
   }
 
   // A copy restarts the server, which loses the variables that are not in its option file yet.
@@ -154,9 +153,7 @@ class AddReplica final : public Plan::Work {
 
   Result<void> find_node() {
     auto found = find_installation(options, wanted_.cluster);
-    if (auto allowed = found ? check_may_change(*found) : found.error(); !allowed) {
-      return allowed;
-    }
+    TRY(found ? check_may_change(*found) : found.error());
     if (!found->node) {
       return failure_from(as_failure(found->why_no_node), "add-replica needs a running orchestrator: {}",
                           found->why_no_node.message);
@@ -174,24 +171,21 @@ class AddReplica final : public Plan::Work {
   }
 
   Result<void> scan_cluster() {
-    auto done = cluster.scan(master_);
-    if (done && !cluster.names_of(cluster.master().key).contains(master_)) {
+    TRY(cluster.scan(master_));
+    if (!cluster.names_of(cluster.master().key).contains(master_)) {
       return failure(
           "{0} replicates from {1}. If that server is outside the cluster, add {2}; otherwise the master has "
           "changed, so try again",
           master_.to_string(), cluster.master().key.to_string(),
           topology::shell_command("--source {}", cluster.master().key.to_string()));
     }
-    return done;
+    return Result<void>();
   }
 
   Result<void> read_server() {
     auto instance = cluster.read(wanted_.server);
-    const auto schema = instance ? cluster.text(instance->key, first_schema_query) : instance.error();
-    if (!schema) {
-      return schema.error();
-    }
-    server_ = {std::move(*instance), *schema, wanted_.position};
+    TRY_ASSIGN(const auto schema, instance ? cluster.text(instance->key, first_schema_query) : instance.error());
+    server_ = {std::move(*instance), schema, wanted_.position};
     return key() == cluster.master().key ? failure("{} is the master", name()) : Result<void>();
   }
 
@@ -239,11 +233,9 @@ class AddReplica final : public Plan::Work {
           name(), accounts.topology.user);
     }
     const auto possible = filling == Filling::copy ? check_copy() : check_contents(accounts);
-    const auto logins = possible ? plan_replica_accounts(cluster, key(), accounts, filling) : possible.error();
-    if (!logins) {
-      return logins.error();
-    }
-    add(*logins);
+    TRY_ASSIGN(const auto logins,
+               possible ? plan_replica_accounts(cluster, key(), accounts, filling) : possible.error());
+    add(logins);
     add(settings);
     if (filling == Filling::stated_position) {
       steps.push_back(

@@ -7,6 +7,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>
 
+#include "net/try.hpp"
 #include "net/wake_up.hpp"
 #include "settings/fleet_settings.hpp"
 #include "settings/recovery_policies.hpp"
@@ -61,12 +62,9 @@ asio::awaitable<Result<mysql::ResultSet>> send(mysql::ConnectOptions options, st
   const auto executor = co_await asio::this_coro::executor;
   const auto deadline = steady_clock::now() + call_timeout;
   const auto login_deadline = steady_clock::now() + std::chrono::seconds(5);
-  const auto session = co_await mysql::Session::connect(executor, std::move(options), login_deadline);
-  if (!session) {
-    co_return session.error();
-  }
-  auto answer = co_await (*session)->query(std::move(statements), deadline);
-  co_await (*session)->close(deadline);
+  CO_TRY_ASSIGN(const auto session, co_await mysql::Session::connect(executor, std::move(options), login_deadline));
+  auto answer = co_await session->query(std::move(statements), deadline);
+  co_await session->close(deadline);
   if (!answer || answer->failure) {
     co_return answer ? answer->failure->error : answer.error();
   }
@@ -76,12 +74,8 @@ asio::awaitable<Result<mysql::ResultSet>> send(mysql::ConnectOptions options, st
 asio::awaitable<Result<mysql::FailoverSettings>> read_settings(mysql::ConnectOptions options) {
   const auto executor = co_await asio::this_coro::executor;
   const auto deadline = steady_clock::now() + call_timeout;
-  const auto control = co_await mysql::ServerControl::connect(executor, std::move(options), deadline);
-  if (!control) {
-    co_return control.error();
-  }
-  auto settings = co_await (*control)->read_failover_settings(deadline);
-  co_return settings;
+  CO_TRY_ASSIGN(const auto control, co_await mysql::ServerControl::connect(executor, std::move(options), deadline));
+  co_return co_await control->read_failover_settings(deadline);
 }
 
 asio::awaitable<bool> pause_briefly() {
@@ -166,9 +160,7 @@ Result<void> Cluster::scan(const InstanceKey& seed) {
   }
 
   for (const auto& server : unread) {
-    if (const auto checked = check_unread(server); !checked) {
-      return checked;
-    }
+    TRY(check_unread(server));
   }
   return check_top_is_master(*fleet, *index);
 }
@@ -195,11 +187,8 @@ Result<void> Cluster::check_top_is_master(const topology::Topology& fleet, topol
       writers.insert(node->key());
     }
   }
-  const auto assessed = writers.empty() ? topology::supervisor::ClusterReadiness() : readiness();
-  if (!assessed) {
-    return assessed.error();
-  }
-  for (const auto& member : assessed->members) {
+  TRY_ASSIGN(const auto assessed, writers.empty() ? topology::supervisor::ClusterReadiness() : readiness());
+  for (const auto& member : assessed.members) {
     if (member.state == topology::supervisor::MemberStatus::State::diverged && writers.contains(member.key)) {
       return failure(
           "{0} has replicas and transactions of its own, and would be made read-only as a replica of {1}. If it is "
@@ -335,12 +324,9 @@ Result<void> Cluster::dry_run_takeover() {
 
 Result<void> Cluster::dry_run_failover() {
   const auto fleet = discovery_.topology();
-  const auto planned =
-      wait_for(predictor_.explain(fleet->cluster_of(fleet->node(fleet->find(master().key).value_or(0))).id));
-  if (!planned) {
-    return planned.error();
-  }
-  return planned->report.successful() ? Result<void>() : failure("{}", fmt::join(planned->report.errors, "; "));
+  TRY_ASSIGN(const auto planned,
+             wait_for(predictor_.explain(fleet->cluster_of(fleet->node(fleet->find(master().key).value_or(0))).id)));
+  return planned.report.successful() ? Result<void>() : failure("{}", fmt::join(planned.report.errors, "; "));
 }
 
 Result<topology::supervisor::ClusterReadiness> Cluster::readiness() {
@@ -375,15 +361,12 @@ Step variable_step(Cluster& cluster, const topology::Instance& server, const std
                    const std::string& value) {
   const auto set = [=, &cluster, key = server.key]() -> Result<void> {
     const auto done = cluster.change(key, mysql::SetVariable{name, value});
-    const auto now = done ? cluster.text(key, "SELECT @@GLOBAL." + name) : done.error();
-    if (!now) {
-      return now.error();
-    }
-    return *now == value || *now == (value == "ON"    ? "1"
-                                     : value == "OFF" ? "0"
-                                                      : value)
+    TRY_ASSIGN(const auto now, done ? cluster.text(key, "SELECT @@GLOBAL." + name) : done.error());
+    return now == value || now == (value == "ON"    ? "1"
+                                   : value == "OFF" ? "0"
+                                                    : value)
                ? done
-               : failure("its value is {} afterwards", *now);
+               : failure("its value is {} afterwards", now);
   };
   const bool persists = !server.version.is_mariadb() && server.version.number.major >= 8;
   return {fmt::format("{}: SET {} {} = {}", server.key.to_string(), persists ? "PERSIST" : "GLOBAL", name, value), set};

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <array>
 
+#include "net/try.hpp"
+
 namespace orchestrator::setup {
 namespace {
 
@@ -90,15 +92,12 @@ class LaterStatements {
   Result<void> read_file(std::string_view file) {
     constexpr std::size_t page = 20'000;
     for (std::uint64_t offset = 4; !missing_.empty();) {
-      const auto events = cluster_.query(
-          master_.key, fmt::format("SHOW BINLOG EVENTS IN {} FROM {} LIMIT {}", sql_text(file), offset, page));
-      if (!events) {
-        return events.error();
+      TRY_ASSIGN(const auto events, cluster_.query(master_.key, fmt::format("SHOW BINLOG EVENTS IN {} FROM {} LIMIT {}",
+                                                                            sql_text(file), offset, page)));
+      for (std::size_t at = 0; at < events.size(); ++at) {
+        take(events.row(at).text("Event_type"), events.row(at).text("Info"));
       }
-      for (std::size_t at = 0; at < events->size(); ++at) {
-        take(events->row(at).text("Event_type"), events->row(at).text("Info"));
-      }
-      const auto next = events->size() < page ? 0 : events->row(page - 1).number<std::uint64_t>("Pos").value_or(0);
+      const auto next = events.size() < page ? 0 : events.row(page - 1).number<std::uint64_t>("Pos").value_or(0);
       if (next <= offset) {
         break;
       }
@@ -135,12 +134,9 @@ Result<std::vector<std::string>> find_missing_objects(Cluster& cluster, const In
                                                       const topology::TransactionSet& position,
                                                       const Accounts& accounts) {
   auto missing = read_objects(cluster, cluster.master().key);
-  const auto present = missing ? read_objects(cluster, server) : missing;
-  if (!present) {
-    return present.error();
-  }
+  TRY_ASSIGN(const auto present, missing ? read_objects(cluster, server) : missing);
   std::erase_if(*missing, [&](const Object& each) {
-    return present->contains(each) ||
+    return present.contains(each) ||
            (each.is_account() && (each.name == accounts.topology.user || each.name == accounts.replication.user));
   });
   if (const auto done =

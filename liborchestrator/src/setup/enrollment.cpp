@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "configuration/loader.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 #include "topology/detail/shell_command.hpp"
 #include "topology/text.hpp"
@@ -205,17 +206,11 @@ Result<Enrollment> plan_enrollment(const Cluster& cluster, const Options& option
       !declares(*found->configuration, cluster, options.alias) && known_alias(*found, cluster).empty()) {
     found = Installation();
   }
-  const auto alias = found ? choose_alias(*found, cluster, options.alias) : found.error();
-  if (!alias) {
-    return alias.error();
-  }
-  Enrollment chosen{.installation = std::move(*found), .alias = *alias};
+  TRY_ASSIGN(const auto alias, found ? choose_alias(*found, cluster, options.alias) : found.error());
+  Enrollment chosen{.installation = std::move(*found), .alias = alias};
   const auto done = choose_accounts(chosen, cluster, options);
-  const auto way = done ? choose_way(chosen, cluster, options) : done.error();
-  if (!way) {
-    return way.error();
-  }
-  chosen.way = *way;
+  TRY_ASSIGN(const auto way, done ? choose_way(chosen, cluster, options) : done.error());
+  chosen.way = way;
   const auto agreed = check_node_agrees(chosen, cluster, options);
   return agreed ? Result<Enrollment>(std::move(chosen)) : agreed.error();
 }
@@ -237,14 +232,11 @@ ControlResult<void> enroll(const Cluster& cluster, const Options& options, const
   if (done && known_alias(installation, cluster).empty()) {
     done = blocking(node.set_alias(cluster.master().key.to_string(), options.alias));
   }
-  const auto clusters = done ? blocking(node.clusters()) : done.error();
-  if (!clusters) {
-    return clusters.error();
-  }
+  TRY_ASSIGN(const auto clusters, done ? blocking(node.clusters()) : done.error());
   // `protect` overrides the configuration, so a repetition that chooses nothing must not send it.
-  const auto own = std::ranges::find(*clusters, known_alias(installation, cluster), &topology::ClusterInfo::alias);
+  const auto own = std::ranges::find(clusters, known_alias(installation, cluster), &topology::ClusterInfo::alias);
   const bool chooses = options.semi_sync || options.write_alone_after.count() > 0 || !options.keeps_automatic_rebuild;
-  const bool is_protected = own != clusters->end() && own->has_automated_master_recovery;
+  const bool is_protected = own != clusters.end() && own->has_automated_master_recovery;
   return is_protected && !chooses && cluster.master().semi_sync.master_enabled
              ? done
              : blocking(node.protect(options.alias, protection_of(options, durability, is_protected)));

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "net/try.hpp"
 #include "setup/plan.hpp"
 #include "topology/detail/shell_command.hpp"
 
@@ -26,20 +27,17 @@ Result<bool> has_anonymous_transactions(Cluster& cluster, const InstanceKey& sou
                                         const std::string& last_file) {
   constexpr std::size_t page = 5000;
   for (int with_gtid = 0; with_gtid < 1000;) {
-    const auto events = cluster.query(
-        source, fmt::format("SHOW BINLOG EVENTS IN {} FROM {} LIMIT {}", sql_text(from.file), from.position, page));
-    if (!events) {
-      return events.error();
-    }
-    for (std::size_t at = 0; at < events->size(); ++at) {
-      const auto event = events->row(at);
+    TRY_ASSIGN(const auto events, cluster.query(source, fmt::format("SHOW BINLOG EVENTS IN {} FROM {} LIMIT {}",
+                                                                    sql_text(from.file), from.position, page)));
+    for (std::size_t at = 0; at < events.size(); ++at) {
+      const auto event = events.row(at);
       if (event.text("Event_type") == "Anonymous_Gtid") {
         return true;
       }
       with_gtid += event.text("Event_type") == "Gtid" ? 1 : 0;
       from.position = event.number<std::uint64_t>("End_log_pos").value_or(0);
     }
-    if (events->size() < page) {
+    if (events.size() < page) {
       if (from.file == last_file) {
         break;
       }
@@ -51,19 +49,16 @@ Result<bool> has_anonymous_transactions(Cluster& cluster, const InstanceKey& sou
 }
 
 Result<void> await_replica(Cluster& cluster, const topology::Instance& replica, const topology::Instance& source) {
-  const auto end = logged_position(cluster, source);
-  if (!end) {
-    return end.error();
-  }
+  TRY_ASSIGN(const auto end, logged_position(cluster, source));
   const auto delay = replica.primary_channel()->sql_delay.count();
   const auto statement = fmt::format("SELECT {}_POS_WAIT({}, {}, {}) AS events",
                                      replica.version.number >= topology::VersionNumber{8, 0, 26} ? "SOURCE" : "MASTER",
-                                     sql_text(end->file), end->position, delay < 50 ? 50 : 1);
+                                     sql_text(end.file), end.position, delay < 50 ? 50 : 1);
   if (const auto rows = cluster.query(replica.key, statement); rows && rows->row(0).number<std::uint64_t>("events")) {
     return {};
   }
   const auto has_any =
-      has_anonymous_transactions(cluster, source.key, replica.primary_channel()->exec_coordinates, end->file);
+      has_anonymous_transactions(cluster, source.key, replica.primary_channel()->exec_coordinates, end.file);
   if (!has_any || !*has_any) {
     return has_any ? Result<void>() : has_any.error();
   }

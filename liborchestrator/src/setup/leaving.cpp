@@ -1,6 +1,7 @@
 // The plan for leaving orchestrator. It undoes only what would harm an unsupervised cluster.
 #include <algorithm>
 
+#include "net/try.hpp"
 #include "setup/installation.hpp"
 #include "setup/work.hpp"
 #include "topology/remedy.hpp"
@@ -65,14 +66,11 @@ Task end_semi_sync(const topology::Instance& master) {
 // Without statements if the account does not exist, or a replica uses it.
 Result<Task> drop_account(Cluster& cluster, const std::string& user) {
   Task task{.purpose = "Drop the topology account. Keep the replication account.", .server = cluster.master().key};
-  const auto hosts = hosts_of_account(cluster, *task.server, user);
-  if (!hosts) {
-    return hosts.error();
-  }
+  TRY_ASSIGN(const auto hosts, hosts_of_account(cluster, *task.server, user));
   const bool is_used = std::ranges::any_of(cluster.servers(), [&](const auto& each) {
     return std::ranges::count(each.channels, user, &topology::ReplicationChannel::user) > 0;
   });
-  for (const auto& host : is_used ? std::vector<std::string>() : *hosts) {
+  for (const auto& host : is_used ? std::vector<std::string>() : hosts) {
     task.statements.push_back(fmt::format("DROP USER IF EXISTS {}@{}", sql_text(user), sql_text(host)));
   }
   return task;
@@ -109,10 +107,7 @@ Result<LeavingPlan> plan_leaving(const Options& options) {
   }
   const auto configured =
       found->configuration ? settings_for(master.key, *found->configuration).topology.user : "orchestrator";
-  const auto account = drop_account(cluster, options.account.empty() ? configured : options.account);
-  if (!account) {
-    return account.error();
-  }
+  TRY_ASSIGN(const auto account, drop_account(cluster, options.account.empty() ? configured : options.account));
   LeavingPlan plan{"To run this cluster without orchestrator, and without a restart:\n",
                    {end_protection(cluster, *found)}};
   plan.tasks.push_back(
@@ -123,8 +118,8 @@ Result<LeavingPlan> plan_leaving(const Options& options) {
   if (master.semi_sync.available) {
     plan.tasks.push_back(end_semi_sync(master));
   }
-  if (!account->statements.empty()) {
-    plan.tasks.push_back(*account);
+  if (!account.statements.empty()) {
+    plan.tasks.push_back(account);
   }
   plan.tasks.push_back({.purpose = "Stop and disable orchestrator. If it has other clusters, instead remove this one "
                                    "from its configuration, reload, and use forget-cluster."});

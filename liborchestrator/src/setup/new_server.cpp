@@ -1,6 +1,7 @@
 // These checks precede any change. The leader repeats those of a copy or an attachment when it makes one.
 #include "setup/new_server.hpp"
 
+#include "net/try.hpp"
 #include "topology/transaction_set.hpp"
 
 namespace orchestrator::setup {
@@ -90,9 +91,7 @@ Result<Filling> choose_position(const NewServer& server, const topology::Instanc
 
 Result<Filling> choose_filling(const NewServer& server, const std::vector<topology::Instance>& members) {
   const auto name = server.instance.key.to_string();
-  if (const auto unused = check_is_unused(server.instance, members); !unused) {
-    return unused.error();
-  }
+  TRY(check_is_unused(server.instance, members));
   if (server.schema.empty()) {
     return server.position.empty() ? Result<Filling>(Filling::copy)
                                    : failure("{} is empty; restore the backup first, or leave out --position", name);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "net/try.hpp"
 #include "setup/plan.hpp"
 #include "topology/detail/recommendations.hpp"
 #include "topology/durability.hpp"
@@ -41,11 +42,8 @@ std::ptrdiff_t count_ackers(const Cluster& cluster) {
 
 // Without one, the master would stop committing as soon as it waits for acknowledgements.
 Result<void> check_acker(Cluster& cluster, const topology::InstanceKey& master) {
-  const auto rows = cluster.query(master, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_%_clients'");
-  if (!rows) {
-    return rows.error();
-  }
-  if (rows->empty() || rows->row(0).text("Value") == "0") {
+  TRY_ASSIGN(const auto rows, cluster.query(master, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_%_clients'"));
+  if (rows.empty() || rows.row(0).text("Value") == "0") {
     return failure("no semi-sync replica has connected to {}; see the replicas' error logs", master.to_string());
   }
   return {};
@@ -72,9 +70,7 @@ class SettingsPlanner {
                      cluster_.master().key.to_string());
     }
     for (const auto& server : cluster_.servers()) {
-      if (const auto planned = add_server(server); !planned) {
-        return planned.error();
-      }
+      TRY(add_server(server));
     }
     plan_.semi_sync = describe_choice();
     if (restarts_would_stop_writes()) {
@@ -96,9 +92,7 @@ class SettingsPlanner {
     const auto& role = cluster_.master().semi_sync;
     const bool uses_semi_sync = role.master_enabled || role.replica_enabled || role.master_timeout >= endless_timeout;
     timeout_ = uses_semi_sync ? std::optional(role.master_timeout) : std::nullopt;
-    if (const auto planned = add_server(server); !planned) {
-      return planned.error();
-    }
+    TRY(add_server(server));
     auto& lines = plan_.option_lines[server.key];
     if (const auto mode = std::ranges::find(lines, "gtid_mode", &ServerSetting::name);
         mode != lines.end() && !server.supports_mysql_gtid()) {
@@ -174,14 +168,12 @@ class SettingsPlanner {
 
   // MariaDB has semi-sync built in.
   Result<void> add_plugins(const Instance& server, topology::SemiSync& role) {
-    const auto rows = cluster_.query(
-        server.key,
-        "SELECT GROUP_CONCAT(PLUGIN_NAME) AS names FROM information_schema.PLUGINS WHERE PLUGIN_NAME LIKE "
-        "'rpl_semi_sync%'");
-    if (!rows) {
-      return rows.error();
-    }
-    const auto has = [&](std::string_view word) { return rows->row(0).text("names").find(word) != std::string::npos; };
+    TRY_ASSIGN(const auto rows,
+               cluster_.query(
+                   server.key,
+                   "SELECT GROUP_CONCAT(PLUGIN_NAME) AS names FROM information_schema.PLUGINS WHERE PLUGIN_NAME LIKE "
+                   "'rpl_semi_sync%'"));
+    const auto has = [&](std::string_view word) { return rows.row(0).text("names").find(word) != std::string::npos; };
     const bool has_new_words =
         server.version.number >= topology::VersionNumber{8, 0, 26} && !has("_master") && !has("_slave");
     role.master_plugin_new_words = role.replica_plugin_new_words = has_new_words;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "net/try.hpp"
 #include "setup/copies.hpp"
 #include "setup/files.hpp"
 #include "setup/work.hpp"
@@ -221,32 +222,27 @@ class ProtectCluster final : public Plan::Work {
     if (gtids) {
       choose_semi_sync(cluster, declared_durability(found->installation, cluster, found->alias), options);
     }
-    const auto settings = gtids ? plan_settings(cluster, options) : gtids.error();
-    if (!settings) {
-      return settings.error();
-    }
-    const auto marker = found->way == Way::commands ? Steps() : plan_standby_channel(cluster, options, found->accounts);
-    if (!marker) {
-      return marker.error();
-    }
+    TRY_ASSIGN(const auto settings, gtids ? plan_settings(cluster, options) : gtids.error());
+    TRY_ASSIGN(const auto marker,
+               found->way == Way::commands ? Steps() : plan_standby_channel(cluster, options, found->accounts));
     enrollment_ = *found;
-    settings_ = *settings;
+    settings_ = settings;
     options.alias = found->alias;
     if (done = check_automatic_copies(); !done) {
       return done.error();
     }
     if (found->way == Way::new_files || found->way == Way::entry) {
-      files_ = (found->way == Way::entry ? plan_entry : plan_files)(cluster, options, *found, settings->durability);
+      files_ = (found->way == Way::entry ? plan_entry : plan_files)(cluster, options, *found, settings.durability);
     }
-    for (const auto& part : {files_.steps, *accounts, *gtids, plan_channels(cluster, options, found->accounts),
-                             settings->steps, *marker}) {
+    for (const auto& part :
+         {files_.steps, *accounts, *gtids, plan_channels(cluster, options, found->accounts), settings.steps, marker}) {
       add(part);
     }
     return Plan{
         fmt::format("{}\nSemi-sync: {}.\n{}\nRebuild: {}.\n{}{}", describe_servers(cluster, options),
-                    settings->semi_sync, describe_life_without_leader(*settings), describe_rebuild(cluster, options),
-                    describe_enrollment(), describe_option_files(cluster, *settings)),
-        shown_steps(), settings->option_lines, nullptr};
+                    settings.semi_sync, describe_life_without_leader(settings), describe_rebuild(cluster, options),
+                    describe_enrollment(), describe_option_files(cluster, settings)),
+        shown_steps(), settings.option_lines, nullptr};
   }
 
   Result<void> finish() override {

@@ -1,4 +1,5 @@
 // Only the new accounts show whether their privileges are enough.
+#include "net/try.hpp"
 #include "setup/plan.hpp"
 #include "topology/refusal.hpp"
 #include "topology/text.hpp"
@@ -72,9 +73,7 @@ Result<void> dry_run_on_replica(Cluster& cluster, const Options& options, topolo
 }
 
 Result<void> check_rebuild(Cluster& cluster, const Options& options) {
-  if (auto allowed = check_clone_logins(cluster, options); !allowed) {
-    return allowed;
-  }
+  TRY(check_clone_logins(cluster, options));
   auto request = topology::operations::rebuild({}, topology::operations::RebuildMethod::copy);
   request.accept_data_loss = true;
   return dry_run_on_replica(cluster, options, request);
@@ -112,26 +111,22 @@ Result<void> check_clone_logins(Cluster& cluster, const Options& options) {
 }
 
 Result<void> verify(Cluster& administered, const Options& options, const Accounts& accounts, const Print& print) {
-  auto done = await_logins(administered, accounts.topology);
+  TRY(await_logins(administered, accounts.topology));
   const auto hosts = hosts_of_account(administered, administered.master().key, accounts.replication.user);
   const bool has_account = !accounts.replication.user.empty();
-  if (done && has_account && options.replication_host.empty() && hosts &&
-      std::ranges::count(*hosts, options.account_host) > 0) {
-    done = await_logins(administered, accounts.replication);
+  if (has_account && options.replication_host.empty() && hosts && std::ranges::contains(*hosts, options.account_host)) {
+    TRY(await_logins(administered, accounts.replication));
   }
   Cluster cluster(options, accounts.topology);
   cluster.set_replication_account(accounts.replication);
-  done = done ? cluster.scan(options.seed) : done;
-  done = done ? cluster.await([&] { return check_grants(cluster); }, std::chrono::seconds(10)) : done;
-  if (done && (options.standby || !cluster.master().outside_channels.empty())) {
+  TRY(cluster.scan(options.seed));
+  TRY(cluster.await([&] { return check_grants(cluster); }, std::chrono::seconds(10)));
+  if (options.standby || !cluster.master().outside_channels.empty()) {
     print("\nA failover depends on the declaration of the source, so check it afterwards with status.\n");
-    return done;
+    return {};
   }
-  const auto readiness = done ? cluster.readiness() : done.error();
-  if (!readiness) {
-    return readiness.error();
-  }
-  print(describe_readiness(*readiness));
+  TRY_ASSIGN(const auto readiness, cluster.readiness());
+  print(describe_readiness(readiness));
   if (const auto failover = cluster.dry_run_failover(); !failover) {
     return failure("a failover would not work yet: {}", failover.error().context);
   }

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "net/try.hpp"
 #include "state/bytes.hpp"
 #include "topology/text.hpp"
 
@@ -110,8 +111,7 @@ Result<void> CellReader::read(const LayoutText& layout, std::string_view bytes, 
 
 Result<std::vector<Value>> decode_values(const LayoutText& layout, std::string_view bytes, int version) {
   CellReader reader;
-  const auto read = reader.read(layout, bytes, version);
-  if (!read) return read.error();
+  TRY(reader.read(layout, bytes, version));
   for (std::size_t i = 0; i < layout.fields.size(); ++i) {
     const auto& field = layout.fields[i];
     if (field.type != ValueType::text) continue;

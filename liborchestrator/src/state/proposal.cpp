@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "net/try.hpp"
 #include "state/bytes.hpp"
 #include "state/layout.hpp"
 
@@ -21,9 +22,8 @@ struct Decoder {
 template <class... Commands>
 std::vector<Decoder> decoders_of(std::type_identity<std::variant<Commands...>>) {
   return {Decoder{&layout_of<Commands>().text(), [](std::string_view fields, int version) -> Result<Command> {
-                    auto command = decode_row<Commands>(fields, version);
-                    if (!command) return command.error();
-                    return Command(std::move(*command));
+                    TRY_ASSIGN(auto command, decode_row<Commands>(fields, version));
+                    return Command(std::move(command));
                   }}...};
 }
 
@@ -80,9 +80,8 @@ Result<DecodedProposal> decode_commands(std::string_view bytes) {
     if (fields.size() > longest_text) {
       return make_error(Errc::invalid_argument, fmt::format("{}: is longer than 4 MiB", decoder->layout->name));
     }
-    auto command = decoder->decode(fields, proposal.version);
-    if (!command) return command.error();
-    proposal.commands.push_back(std::move(*command));
+    TRY_ASSIGN(auto command, decoder->decode(fields, proposal.version));
+    proposal.commands.push_back(std::move(command));
   }
   if (!reader.ok()) return malformed("proposal");
   return proposal;
@@ -102,9 +101,8 @@ Result<std::vector<Answer>> decode_answers(std::string_view bytes) {
   while (reader.ok() && !reader.at_end()) {
     const auto fields = reader.text();
     if (!reader.ok()) break;
-    auto answer = decode_row<Answer>(fields, state_version);
-    if (!answer) return answer.error();
-    answers.push_back(std::move(*answer));
+    TRY_ASSIGN(auto answer, decode_row<Answer>(fields, state_version));
+    answers.push_back(std::move(answer));
   }
   if (!reader.ok()) return malformed("answers");
   return answers;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/try.hpp"
 #include "state/applier.hpp"
 #include "state/downgrade.hpp"
 
@@ -134,9 +135,8 @@ Result<std::size_t> SnapshotParser::take_all(std::string_view bytes) {
   std::size_t done = 0;
   while (done < bytes.size()) {
     ByteReader reader(bytes.substr(done));
-    const auto stepped = step(reader);
-    if (!stepped) return stepped.error();
-    if (!*stepped) break;
+    TRY_ASSIGN(const auto stepped, step(reader));
+    if (!stepped) break;
     done = bytes.size() - reader.left();
   }
   return done;
@@ -149,9 +149,8 @@ Result<std::size_t> SnapshotParser::complete_begun(std::string_view piece) {
     const auto part = piece.substr(used, more);
     begun_.append(part);
     used += part.size();
-    const auto done = take_all(begun_);
-    if (!done) return done.error();
-    if (*done > 0) return used - (begun_.size() - *done);
+    TRY_ASSIGN(const auto done, take_all(begun_));
+    if (done > 0) return used - (begun_.size() - done);
   }
   std::swap(begun_, rest_);
   return used;
@@ -163,13 +162,11 @@ Result<std::span<const StagedRow>> SnapshotParser::take(std::string_view piece) 
   rows_.clear();
   cells_.clear();
   if (!begun_.empty()) {
-    const auto used = complete_begun(piece);
-    if (!used) return used.error();
-    piece.remove_prefix(*used);
+    TRY_ASSIGN(const auto used, complete_begun(piece));
+    piece.remove_prefix(used);
   }
-  const auto done = take_all(piece);
-  if (!done) return done.error();
-  rest_.append(piece.substr(*done));
+  TRY_ASSIGN(const auto done, take_all(piece));
+  rest_.append(piece.substr(done));
   auto cells = cells_.cells();
   for (auto& row : rows_) {
     row.cells = cells.first(row.table->fields.size());

@@ -8,6 +8,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "net/try.hpp"
 #include "state/applier.hpp"
 #include "state/audit_actor.hpp"
 #include "state/cluster_commands.hpp"
@@ -334,14 +335,13 @@ Result<std::vector<TopologyEvent>> State::topology_events(const std::string& clu
 }
 
 Result<void> State::check_group_has(const LayoutText& table) {
-  const auto group = version();
-  if (!group) return group.error();
-  if (*group >= table.since) return {};
+  TRY_ASSIGN(const auto group, version());
+  if (group >= table.since) return {};
   return make_error(Errc::group_too_old, fmt::format("{}s are kept once all nodes have been upgraded", table.name));
 }
 
 Result<std::vector<Operation>> State::operations(const OperationQuery& query) {
-  if (const auto has = check_group_has(layout_of<Operation>().text()); !has) return has.error();
+  TRY(check_group_has(layout_of<Operation>().text()));
   Conditions conditions;
   conditions.equal("id", query.id);
   conditions.equal("cluster_id", query.cluster_id);
@@ -350,7 +350,7 @@ Result<std::vector<Operation>> State::operations(const OperationQuery& query) {
 }
 
 Result<EventPage> State::events_after(std::uint64_t id) {
-  if (const auto has = check_group_has(layout_of<Event>().text()); !has) return has.error();
+  TRY(check_group_has(layout_of<Event>().text()));
   return guarded([&] {
     EventPage page{store_.find<Number>(values(numbers::latest_id("event"))).value_or(Number()).value};
     if (id < page.latest) page.events = store_.select<Event>("WHERE `id` > ? ORDER BY `id` LIMIT 1000", values(id));
@@ -359,7 +359,7 @@ Result<EventPage> State::events_after(std::uint64_t id) {
 }
 
 Result<EventPage> State::present_events() {
-  if (const auto has = check_group_has(layout_of<Member>().text()); !has) return has.error();
+  TRY(check_group_has(layout_of<Member>().text()));
   return guarded([&] {
     EventPage page{store_.find<Number>(values(numbers::latest_id("event"))).value_or(Number()).value};
     for (const auto& member : store_.select<Member>("ORDER BY `cluster_id`, `hostname`, `port`"))
@@ -374,7 +374,7 @@ Result<EventPage> State::present_events() {
 }
 
 Result<std::vector<InstanceRecord>> State::instances_without_events() {
-  if (const auto has = check_group_has(layout_of<TopologyEvent>().text()); !has) return has.error();
+  TRY(check_group_has(layout_of<TopologyEvent>().text()));
   return guarded([&] {
     return store_.select<InstanceRecord>(
         "WHERE NOT EXISTS (SELECT 1 FROM `topology_event` e "

@@ -4,6 +4,7 @@
 #include "control/control_statements.hpp"
 #include "core/message_text.hpp"
 #include "mysql/dialect.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -64,20 +65,17 @@ bool can_roll_back(const ApplierThread& thread) {
 boost::asio::awaitable<Result<std::vector<ApplierThread>>> read_applier_threads(ServerControl& server,
                                                                                 Deadline deadline) {
   auto question = applier_threads_query();
-  const auto rows = co_await server.select(question, "the applier's threads", deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
+  CO_TRY_ASSIGN(const auto rows, co_await server.select(question, "the applier's threads", deadline));
   bool is_transactional = false;
-  if (server.version().is_mariadb() && !rows->empty()) {
+  if (server.version().is_mariadb() && !rows.empty()) {
     question = dialect_for(server.version()).channels;
     const auto channels = co_await server.select(question, question, deadline);
     is_transactional =
         channels && channels->size() == 1 && channels->row(0).text("Slave_Non_Transactional_Groups") == "0";
   }
   std::vector<ApplierThread> threads;
-  for (std::size_t at = 0; at < rows->size(); ++at) {
-    threads.emplace_back(decode_applier_thread(rows->row(at))).is_channel_transactional = is_transactional;
+  for (std::size_t at = 0; at < rows.size(); ++at) {
+    threads.emplace_back(decode_applier_thread(rows.row(at))).is_channel_transactional = is_transactional;
   }
   co_return threads;
 }

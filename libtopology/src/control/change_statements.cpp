@@ -10,6 +10,7 @@
 #include "core/message_text.hpp"
 #include "core/overloaded.hpp"
 #include "mysql/replica_list.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -86,37 +87,27 @@ Planned source_statements(ControlBackend& backend, SourceChange change, Deadline
 }
 
 Planned kill_applier_statements(ControlBackend& backend, Deadline deadline) {
-  const auto state = co_await backend.read_state(deadline);
-  if (!state) {
-    co_return state.error();
-  }
-  if (state->channels.size() != 1) {
+  CO_TRY_ASSIGN(const auto state, co_await backend.read_state(deadline));
+  if (state.channels.size() != 1) {
     co_return make_error(Errc::unsupported, backend.server.key.to_string() + ": it has several appliers");
   }
-  auto question = applier_sessions_statement(state->version);
-  const auto rows = co_await ask_one(backend, std::move(question), deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
-  auto sessions = session_ids(*rows);
-  if (!state->version.is_mariadb() && !state->channels.front().retrieved_gtid_set.empty() &&
-      !state->gtid_owners.empty()) {
+  auto question = applier_sessions_statement(state.version);
+  CO_TRY_ASSIGN(const auto rows, co_await ask_one(backend, std::move(question), deadline));
+  auto sessions = session_ids(rows);
+  if (!state.version.is_mariadb() && !state.channels.front().retrieved_gtid_set.empty() && !state.gtid_owners.empty()) {
     // A client of a writable co-master owns a GTID, too, while it commits. Without an owner the coordinator waits.
-    std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state->gtid_owners, id) == 0; });
+    std::erase_if(sessions, [&](std::uint64_t id) { return std::ranges::count(state.gtid_owners, id) == 0; });
   }
   co_return kill_statements(sessions);
 }
 
 Planned end_readers_statements(ControlBackend& backend, std::vector<std::string> hosts, Deadline deadline) {
   ControlStatement question{"SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'"};
-  const auto rows = co_await ask_one(backend, std::move(question), deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
+  CO_TRY_ASSIGN(const auto rows, co_await ask_one(backend, std::move(question), deadline));
   ControlStatements statements;
-  for (std::size_t at = 0; at < rows->size(); ++at) {
-    if (std::ranges::count(hosts, host_of_thread(rows->row(at).text("HOST"), backend.server.key)) > 0) {
-      const auto id = rows->row(at).number<std::uint64_t>("ID").value_or(0);
+  for (std::size_t at = 0; at < rows.size(); ++at) {
+    if (std::ranges::count(hosts, host_of_thread(rows.row(at).text("HOST"), backend.server.key)) > 0) {
+      const auto id = rows.row(at).number<std::uint64_t>("ID").value_or(0);
       statements.push_back(end_session_statement(id, Need::end_sessions));
     }
   }
@@ -128,18 +119,12 @@ Planned persist_statements(ControlBackend& backend, Deadline deadline) {
   if (statements.empty()) {
     co_return statements;
   }
-  const auto origins = co_await backend.ask(std::move(statements), deadline);
-  if (!origins) {
-    co_return origins.error();
+  CO_TRY_ASSIGN(const auto origins, co_await backend.ask(std::move(statements), deadline));
+  if (!are_roles_persisted(origins.front())) {
+    co_return persist_fence_statements(origins.front());
   }
-  if (!are_roles_persisted(origins->front())) {
-    co_return persist_fence_statements(origins->front());
-  }
-  const auto state = co_await backend.read_state(deadline);
-  if (!state) {
-    co_return state.error();
-  }
-  co_return persist_role_statements(backend.server.variables, *state);
+  CO_TRY_ASSIGN(const auto state, co_await backend.read_state(deadline));
+  co_return persist_role_statements(backend.server.variables, state);
 }
 
 Planned at_once(ControlStatements statements) {

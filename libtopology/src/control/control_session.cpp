@@ -9,6 +9,7 @@
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -67,11 +68,8 @@ asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect
     session = co_await options.held_session();
   }
   if (!session) {
-    auto connected = co_await Session::connect(executor, options, deadline);
-    if (!connected) {
-      co_return connected.error();
-    }
-    session = std::move(*connected);
+    CO_TRY_ASSIGN(auto connected, co_await Session::connect(executor, options, deadline));
+    session = std::move(connected);
   }
   std::unique_ptr<ControlSession> control(new ControlSession(std::move(session)));
   control->server.key = std::move(key);
@@ -86,8 +84,7 @@ asio::awaitable<Result<std::unique_ptr<ControlBackend>>> ControlSession::connect
   // A query that waits for a lock must not make the server seem silent.
   if (!learned && learned.error().code == Errc::timeout && !queries.empty()) {
     const auto later = std::chrono::steady_clock::now() + timeout;
-    auto again = co_await connect(std::move(executor), std::move(options), later);
-    co_return again;
+    co_return co_await connect(std::move(executor), std::move(options), later);
   }
   if (!learned) {
     co_return learned.error();
@@ -220,18 +217,15 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
   statements.push_back({.text = std::string(version_statement())});
   statements.push_back({.text = state_variable_names_statement()});
   statements.push_back({.text = "SELECT CURRENT_USER()"});
-  const auto answers = co_await ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  const auto& version = (*answers)[1];
-  const auto& account = (*answers)[3];
+  CO_TRY_ASSIGN(const auto answers, co_await ask(std::move(statements), deadline));
+  const auto& version = (answers)[1];
+  const auto& account = (answers)[3];
   if (version.empty() || account.empty()) {
     co_return make_error(Errc::unsupported, server.key.to_string() + ": the server does not tell its version");
   }
   server.version = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
-  server.variables = decode_names((*answers)[2]);
-  const auto& variables = (*answers)[2];
+  server.variables = decode_names((answers)[2]);
+  const auto& variables = (answers)[2];
   server.identity = decode_identity(variables);
   server.has_performance_schema = value_of(variables, "performance_schema") == "ON";
   server.account = account.row(0).text(std::size_t{0});
@@ -240,21 +234,15 @@ asio::awaitable<Result<void>> ControlSession::learn_server(Deadline deadline) {
 
 asio::awaitable<Result<ServerState>> ControlSession::read_state(Deadline deadline) {
   auto statements = state_statements(server);
-  const auto answers = co_await ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  const StateRows rows{(*answers)[0], (*answers)[1], (*answers)[2]};
+  CO_TRY_ASSIGN(const auto answers, co_await ask(std::move(statements), deadline));
+  const StateRows rows{(answers)[0], (answers)[1], (answers)[2]};
   co_return decode_state(server.key, server.version, rows, server.is_outside);
 }
 
 asio::awaitable<Result<BinlogCoordinates>> ControlSession::read_log_position(Deadline deadline) {
   auto question = log_position_statement(server);
-  const auto rows = co_await ask_one(*this, std::move(question), deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
-  co_return rows->empty() ? BinlogCoordinates() : decode_log_position(rows->row(0));
+  CO_TRY_ASSIGN(const auto rows, co_await ask_one(*this, std::move(question), deadline));
+  co_return rows.empty() ? BinlogCoordinates() : decode_log_position(rows.row(0));
 }
 
 asio::awaitable<Result<bool>> ControlSession::is_commit_blocked(Deadline deadline) {
@@ -275,11 +263,8 @@ asio::awaitable<Result<bool>> ControlSession::wait(Applied wanted, Deadline dead
   ControlStatement question{
       .text = by_gtid ? wait_statement(server.version, wanted.transactions, limit)
                       : position_wait_statement(server.version, wanted.channel, wanted.coordinates, limit)};
-  const auto rows = co_await ask_one(*this, std::move(question), deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
-  const auto answer = rows->empty() ? std::string_view() : rows->row(0).text(std::size_t{0});
+  CO_TRY_ASSIGN(const auto rows, co_await ask_one(*this, std::move(question), deadline));
+  const auto answer = rows.empty() ? std::string_view() : rows.row(0).text(std::size_t{0});
   co_return by_gtid ? answer == "0" : !answer.empty() && answer != "-1";
 }
 

@@ -7,6 +7,7 @@
 #include "core/message_text.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/without_throwing.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -36,12 +37,9 @@ ControlBackend::Answer<std::vector<ScheduledEvent>> enabled_events(ControlBacken
   statements.push_back({.text = "SHOW GRANTS"});
   statements.push_back(
       {.text = "SELECT EVENT_SCHEMA, EVENT_NAME, DEFINER FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"});
-  const auto answers = co_await backend.ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  const auto& rows = answers->back();
-  if (rows.empty() && !has_privilege(answers->front(), "EVENT") && !has_privilege(answers->front(), "ALL PRIVILEGES")) {
+  CO_TRY_ASSIGN(const auto answers, co_await backend.ask(std::move(statements), deadline));
+  const auto& rows = answers.back();
+  if (rows.empty() && !has_privilege(answers.front(), "EVENT") && !has_privilege(answers.front(), "ALL PRIVILEGES")) {
     co_return make_error(Errc::access_denied,
                          grant_text(privilege_for(Need::events, backend.server.version), backend.server.account));
   }
@@ -52,13 +50,10 @@ ControlBackend::Answer<EventCatalog> event_catalog(ControlBackend& backend, Dead
   ControlStatements statements;
   statements.push_back({.text = "SELECT EVENT_SCHEMA, EVENT_NAME, DEFINER FROM information_schema.EVENTS"});
   statements.push_back(busy_scheduler_statement());
-  const auto answers = co_await backend.ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
+  CO_TRY_ASSIGN(const auto answers, co_await backend.ask(std::move(statements), deadline));
   ControlStatement unchanged{.text = "SET SESSION sql_log_bin = @@SESSION.sql_log_bin"};
   const auto is_permitted = co_await ask_one(backend, std::move(unchanged), deadline);
-  co_return EventCatalog{decode_scheduled_events(answers->front()), is_permitted.has_value(), !answers->back().empty()};
+  co_return EventCatalog{decode_scheduled_events(answers.front()), is_permitted.has_value(), !answers.back().empty()};
 }
 
 }  // namespace
@@ -77,25 +72,19 @@ ControlBackend::Answer<ControlStatements> event_statements(ControlBackend& backe
                                            "read_only FROM information_schema.EVENTS "
                                            "WHERE CAST(EVENT_SCHEMA AS BINARY) = {} AND EVENT_NAME = {}",
                                            mysql::quoted(set.event.schema), mysql::quoted(set.event.name))};
-  const auto found = co_await ask_one(backend, std::move(question), deadline);
-  if (!found) {
-    co_return found.error();
-  }
+  CO_TRY_ASSIGN(const auto found, co_await ask_one(backend, std::move(question), deadline));
   ControlStatement alter{.text = event_text(backend.server.version, set), .need = Need::events};
-  if (found->empty()) {  // the server says whether it is missing or hidden
+  if (found.empty()) {  // the server says whether it is missing or hidden
     co_return ControlStatements{std::move(alter)};
   }
-  const auto event = found->row(0);
+  const auto event = found.row(0);
   const auto character_set = identifier(event.text("CHARACTER_SET_CLIENT"));
   if (std::ranges::any_of(alter.text, [](unsigned char letter) { return letter > 127; })) {
     question = {.text =
                     format("SELECT CAST(CONVERT({} USING {}) AS BINARY)", mysql::quoted(alter.text), character_set)};
-    const auto converted = co_await ask_one(backend, std::move(question), deadline);
-    if (!converted) {
-      co_return converted.error();
-    }
-    if (!converted->empty() && converted->row(0).text(std::size_t{0}) != alter.text) {
-      alter.shown = std::exchange(alter.text, converted->row(0).text(std::size_t{0}));
+    CO_TRY_ASSIGN(const auto converted, co_await ask_one(backend, std::move(question), deadline));
+    if (!converted.empty() && converted.row(0).text(std::size_t{0}) != alter.text) {
+      alter.shown = std::exchange(alter.text, converted.row(0).text(std::size_t{0}));
     }
   }
   const std::vector<unsigned> tolerated(is_read_only(event.text("read_only")) ? 0 : 1, access_denied);

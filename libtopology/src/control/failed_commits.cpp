@@ -40,8 +40,7 @@ boost::asio::awaitable<std::optional<BinlogCoordinates>> find_stalled_position(S
   if (!waiting || std::ranges::none_of(*waiting, &WaitingCommit::lacks_space)) {
     co_return std::nullopt;
   }
-  auto position = co_await read_commit_position(control, deadline);
-  co_return position;
+  co_return co_await read_commit_position(control, deadline);
 }
 
 // A write that succeeded after all, because space was freed meanwhile, leaves a log that can be read to its end.
@@ -54,8 +53,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_committed(ServerContr
   if (!end || end->file != stalled_at.file || (events ? !events->empty() : events.error().number != unreadable_log)) {
     co_return std::nullopt;
   }
-  auto committed = co_await read_transactions_before(control, std::move(stalled_at), deadline);
-  co_return committed;
+  co_return co_await read_transactions_before(control, std::move(stalled_at), deadline);
 }
 
 boost::asio::awaitable<std::optional<std::uint64_t>> read_acknowledgement_count(ServerControl& control,

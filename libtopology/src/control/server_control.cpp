@@ -7,6 +7,7 @@
 #include "control/control_session.hpp"
 #include "model/model_session.hpp"
 #include "mysql/without_throwing.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -29,8 +30,7 @@ asio::awaitable<Result<void>> confirm_lease(ControlBackend& backend) {
   constexpr std::chrono::milliseconds lifetime{100};
   const auto renew = backend.renew_lease;
   if (renew && std::chrono::steady_clock::now() - backend.lease_confirmed_at > lifetime) {
-    const bool is_valid = co_await renew();
-    if (!is_valid) {
+    if (!co_await renew()) {
       co_return make_error(Errc::canceled, "this program may no longer change " + backend.server.key.to_string());
     }
     backend.lease_confirmed_at = std::chrono::steady_clock::now();
@@ -51,18 +51,14 @@ asio::awaitable<Result<void>> apply_change(ControlBackend& backend, Change chang
   if (!statements || statements->empty()) {
     co_return statements ? Result<void>() : Result<void>(statements.error());
   }
-  const auto allowed = co_await confirm_lease(backend);
-  if (!allowed) {
-    co_return allowed;
-  }
+  CO_TRY(co_await confirm_lease(backend));
   for (const auto& statement : *statements) {
     if (statement.purpose == Purpose::change) {
       backend.announce(shown(statement));
     }
   }
   backend.read_ahead(std::move(questions));
-  const auto done = co_await backend.execute(change, std::move(*statements), deadline);
-  co_return done;
+  co_return co_await backend.execute(change, std::move(*statements), deadline);
 }
 
 }  // namespace
@@ -78,17 +74,14 @@ asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::connect(a
   const bool is_model = options.model != nullptr;
   const auto connect = is_model ? ModelSession::connect : ControlSession::connect;
   auto connecting = connect(executor, options, deadline);
-  auto backend = co_await without_throwing(std::move(connecting));
-  if (!backend) {
-    co_return backend.error();
-  }
-  (*backend)->server.is_outside = options.is_outside;
-  (*backend)->own_executor = std::move(executor);
-  (*backend)->own_options = std::move(options);
-  (*backend)->refuses_changes = only_observes && !is_model;
-  (*backend)->assumes_privileges = only_observes && is_model;
-  (*backend)->on_statement = std::move(on_statement);
-  co_return std::unique_ptr<ServerControl>(new ServerControl(std::move(*backend)));
+  CO_TRY_ASSIGN(auto backend, co_await without_throwing(std::move(connecting)));
+  backend->server.is_outside = options.is_outside;
+  backend->own_executor = std::move(executor);
+  backend->own_options = std::move(options);
+  backend->refuses_changes = only_observes && !is_model;
+  backend->assumes_privileges = only_observes && is_model;
+  backend->on_statement = std::move(on_statement);
+  co_return std::unique_ptr<ServerControl>(new ServerControl(std::move(backend)));
 }
 
 asio::awaitable<Result<std::unique_ptr<ServerControl>>> ServerControl::connect_again(Deadline deadline) const {

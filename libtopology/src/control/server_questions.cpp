@@ -9,6 +9,7 @@
 #include "core/message_text.hpp"
 #include "mysql/server_error.hpp"
 #include "mysql/without_throwing.hpp"
+#include "net/try.hpp"
 #include "topology/detail/ascii.hpp"
 #include "topology/mysql/server_control.hpp"
 
@@ -25,11 +26,8 @@ template <class Value>
 Answer<Value> decoded(ControlBackend& backend, ControlStatement statement, Deadline deadline,
                       std::function<Value(const ResultSet&)> decode) {
   auto asking = ask_one(backend, std::move(statement), deadline);
-  const auto rows = co_await without_throwing(std::move(asking));
-  if (!rows) {
-    co_return rows.error();
-  }
-  co_return decode(*rows);
+  CO_TRY_ASSIGN(const auto rows, co_await without_throwing(std::move(asking)));
+  co_return decode(rows);
 }
 
 Texts first_column(const ResultSet& rows) {
@@ -62,11 +60,8 @@ Answer<TransactionSet> logged_before(ControlBackend& backend, std::string file, 
 Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline deadline) {
   // MASTER_GTID_WAIT looks at gtid_slave_pos only and would wait for ever for what was written here.
   if (backend.server.version.is_mariadb() && wanted.coordinates.empty()) {
-    const auto state = co_await backend.read_state(deadline);
-    if (!state) {
-      co_return state.error();
-    }
-    wanted.transactions = wanted.transactions.subtracted(state->executed);
+    CO_TRY_ASSIGN(const auto state, co_await backend.read_state(deadline));
+    wanted.transactions = wanted.transactions.subtracted(state.executed);
   }
   if (wanted.transactions.empty() && wanted.coordinates.empty()) {
     co_return Result<void>();
@@ -83,16 +78,13 @@ Answer<void> wait_for_applier(ControlBackend& backend, Applied wanted, Deadline 
 
 Answer<Texts> busy_sessions(ControlBackend& backend, std::optional<std::vector<std::uint64_t>> among,
                             Deadline deadline) {
-  const auto sessions = co_await read_client_sessions(backend, deadline);
-  if (!sessions) {
-    co_return sessions.error();
-  }
+  CO_TRY_ASSIGN(const auto sessions, co_await read_client_sessions(backend, deadline));
   Texts busy;
-  const auto ids = session_ids(*sessions);
-  for (std::size_t i = 0; i < sessions->size(); ++i) {
-    const auto command = sessions->row(i).text("COMMAND");
+  const auto ids = session_ids(sessions);
+  for (std::size_t i = 0; i < sessions.size(); ++i) {
+    const auto command = sessions.row(i).text("COMMAND");
     if (command != "Sleep" && command != "Killed" && (!among || std::ranges::count(*among, ids[i]) > 0)) {
-      busy.push_back(describe_session(sessions->row(i)));
+      busy.push_back(describe_session(sessions.row(i)));
     }
   }
   co_return busy;
@@ -101,11 +93,8 @@ Answer<Texts> busy_sessions(ControlBackend& backend, std::optional<std::vector<s
 Answer<FailoverSettings> failover_settings_of(ControlBackend& backend, Deadline deadline) {
   const auto& server = backend.server;
   auto statements = failover_settings_statements(server.version, server.variables);
-  const auto answers = co_await backend.ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  auto settings = decode_failover_settings(*answers, server.version, server.account);
+  CO_TRY_ASSIGN(const auto answers, co_await backend.ask(std::move(statements), deadline));
+  auto settings = decode_failover_settings(answers, server.version, server.account);
   const auto periods = co_await read_heartbeat_periods(backend, deadline);
   if (!periods && periods.error().code == Errc::access_denied && !server.version.is_mariadb()) {
     settings.optional_grants.push_back(
@@ -173,13 +162,10 @@ Answer<Texts> write_blockers(ControlBackend& backend, Deadline deadline) {
   questions.insert(questions.end(), has_lock_table ? 1 : 0, write_locks);
   backend.read_ahead(std::move(questions));
   auto question = long_writes_statement();
-  const auto writes = co_await ask_one(backend, std::move(question), deadline);
-  if (!writes) {
-    co_return writes.error();
-  }
+  CO_TRY_ASSIGN(const auto writes, co_await ask_one(backend, std::move(question), deadline));
   Texts blockers;
-  for (std::size_t i = 0; i < writes->size(); ++i) {
-    blockers.push_back("a long write in " + describe_session(writes->row(i)));
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    blockers.push_back("a long write in " + describe_session(writes.row(i)));
   }
   const auto tables = co_await ask_one(backend, std::move(open_tables), deadline);
   const auto busy = co_await busy_sessions(backend, std::nullopt, deadline);
@@ -250,18 +236,15 @@ bool is_in_commit(const Row& session) {
 // end" is also the state of a rollback, which only InnoDB tells apart (seen on 8.4.2).
 Answer<WaitingWriters> waiting_writers(ControlBackend& backend, Deadline deadline) {
   ControlStatement question{.text = "SHOW PROCESSLIST", .need = Need::see_sessions};
-  const auto rows = co_await ask_one(backend, std::move(question), deadline);
-  if (!rows) {
-    co_return rows.error();
-  }
-  WaitingWriters writers{.sessions = rows->size()};
+  CO_TRY_ASSIGN(const auto rows, co_await ask_one(backend, std::move(question), deadline));
+  WaitingWriters writers{.sessions = rows.size()};
   auto& commits = writers.commits;
   bool may_roll_back = false;
   bool has_slow_statement = false;
-  for (std::size_t i = 0; i < rows->size(); ++i) {
-    writers.lock = std::max(writers.lock, awaited_lock(rows->row(i)));
-    has_slow_statement = has_slow_statement || may_wait_for_row(rows->row(i));
-    if (const auto row = rows->row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    writers.lock = std::max(writers.lock, awaited_lock(rows.row(i)));
+    has_slow_statement = has_slow_statement || may_wait_for_row(rows.row(i));
+    if (const auto row = rows.row(i); row.number<std::int64_t>("Time") > 0 && is_in_commit(row)) {
       commits.push_back({row.number<std::uint64_t>("Id").value_or(0), row.text("State").ends_with("free space")});
       may_roll_back = may_roll_back || row.text("State") == "query end";
     }
@@ -322,11 +305,8 @@ std::vector<std::uint64_t> session_ids(const ResultSet& sessions) {
 Answer<ResultSet> ask_one(ControlBackend& backend, ControlStatement statement, Deadline deadline) {
   ControlStatements statements;
   statements.push_back(std::move(statement));
-  auto answers = co_await backend.ask(std::move(statements), deadline);
-  if (!answers) {
-    co_return answers.error();
-  }
-  co_return std::move(answers->front());
+  CO_TRY_ASSIGN(auto answers, co_await backend.ask(std::move(statements), deadline));
+  co_return std::move(answers.front());
 }
 
 // performance_schema.processlist is there but empty while performance_schema is off.
@@ -404,11 +384,8 @@ Answer<bool> ServerControl::uses_xa(Deadline deadline) {
 }
 
 Answer<std::vector<WaitingCommit>> ServerControl::read_waiting_commits(Deadline deadline) {
-  auto writers = co_await read_waiting_writers(deadline);
-  if (!writers) {
-    co_return writers.error();
-  }
-  co_return std::move(writers->commits);
+  CO_TRY_ASSIGN(auto writers, co_await read_waiting_writers(deadline));
+  co_return std::move(writers.commits);
 }
 
 Answer<WaitingWriters> ServerControl::read_waiting_writers(Deadline deadline) {

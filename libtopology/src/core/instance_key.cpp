@@ -7,6 +7,8 @@
 #include <charconv>
 #include <optional>
 
+#include "net/try.hpp"
+
 namespace topology {
 namespace {
 
@@ -95,11 +97,8 @@ std::string InstanceKey::to_string() const {
 }
 
 Result<InstanceKey> parse_instance_key(std::string_view text, std::uint16_t default_port) {
-  const auto parts = split(text);
-  if (!parts) {
-    return parts.error();
-  }
-  const auto [host, port_text] = *parts;
+  TRY_ASSIGN(const auto parts, split(text));
+  const auto [host, port_text] = parts;
   if (host.empty()) {
     return malformed(text, "the host is empty");
   }

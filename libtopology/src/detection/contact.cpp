@@ -124,8 +124,7 @@ asio::awaitable<ContactOutcome> try_contact(asio::any_io_executor executor, mysq
 // "Protocol::HandshakeV10").
 asio::awaitable<bool> await_greeting(std::shared_ptr<tcp::socket> socket, InstanceKey server,
                                      mysql::Deadline deadline) {
-  const auto not_connected = co_await connect_socket(socket, std::move(server), deadline);
-  if (not_connected) {
+  if (co_await connect_socket(socket, std::move(server), deadline)) {
     co_return false;
   }
   const auto timer = close_at(socket, deadline);

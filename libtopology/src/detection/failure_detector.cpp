@@ -157,8 +157,7 @@ asio::awaitable<Judgement> FailureDetector::investigate(InstanceKey master, mysq
   if (!watch) {
     co_return Judgement{FailureVerdict::cannot_judge, master.to_string() + " is not watched"};
   }
-  auto judgement = co_await MasterWatch::investigate(watch, deadline);
-  co_return judgement;
+  co_return co_await MasterWatch::investigate(watch, deadline);
 }
 
 std::shared_ptr<const void> FailureDetector::keep_confirmations(const InstanceKey& master) {
@@ -177,8 +176,7 @@ asio::awaitable<Result<mysql::ResultSet>> FailureDetector::query(InstanceKey mas
   if (!watch) {
     co_return make_error(Errc::connection_failed, master.to_string() + " is not watched");
   }
-  auto rows = co_await MasterWatch::query(watch, std::move(statement));
-  co_return rows;
+  co_return co_await MasterWatch::query(watch, std::move(statement));
 }
 
 mysql::HeldSession FailureDetector::held_session(const InstanceKey& replica) const {

@@ -359,8 +359,7 @@ asio::awaitable<void> ReplicaWatch::restart_receiver() {
     }
   }
   const auto asked = Clock::now();
-  const bool may_act = co_await confirm_restart();
-  if (!may_act) {
+  if (!co_await confirm_restart()) {
     session_.reset();
     reconnected_.reset();
     co_return;

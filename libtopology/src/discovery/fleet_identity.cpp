@@ -204,8 +204,7 @@ asio::awaitable<mysql::ProbeOutcome> Fleet::look_at(InstanceKey key) {
   const PlaceGuard guard(places_);
   const auto prober = make_prober(key);
   const auto deadline = steady_clock::now() + policy_.probe_deadline;
-  auto outcome = co_await prober->probe(deadline);
-  co_return outcome;
+  co_return co_await prober->probe(deadline);
 }
 
 // Looks where a learned name leads now: it may have moved to another server. A name that leads nowhere is kept, since

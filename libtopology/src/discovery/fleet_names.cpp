@@ -6,6 +6,7 @@
 
 #include "discovery/fleet.hpp"
 #include "discovery/outside_names.hpp"
+#include "net/try.hpp"
 #include "topology/detail/instance_name.hpp"
 
 namespace topology {
@@ -231,11 +232,8 @@ asio::awaitable<Result<InstanceKey>> Fleet::resolve(InstanceKey key, NameAsker a
     co_return known;
   }
   auto hostname = key.hostname;
-  const auto answer = co_await resolver_.resolve(std::move(hostname), policy_, asker);
-  if (!answer) {
-    co_return answer.error();
-  }
-  key.hostname = *answer;
+  CO_TRY_ASSIGN(const auto answer, co_await resolver_.resolve(std::move(hostname), policy_, asker));
+  key.hostname = answer;
   co_return resolved(key);
 }
 
@@ -247,8 +245,7 @@ asio::awaitable<Result<InstanceKey>> Fleet::identify(InstanceKey key) {
     co_return name;
   }
   auto unknown = *name;
-  auto found = co_await instance_at(std::move(unknown));
-  co_return found;
+  co_return co_await instance_at(std::move(unknown));
 }
 
 // The instance that is reached at one of the name's addresses; the name itself when there is none. A server may listen

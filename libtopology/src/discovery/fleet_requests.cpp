@@ -5,6 +5,7 @@
 
 #include "core/pause.hpp"
 #include "discovery/fleet.hpp"
+#include "net/try.hpp"
 #include "topology/detail/instance_name.hpp"
 
 namespace topology {
@@ -69,17 +70,14 @@ asio::awaitable<ObservationResult> Fleet::discover(InstanceKey key) {
   }
   auto asked = key;
   constexpr auto asker = NameAsker::user;
-  const auto name = co_await resolve(std::move(asked), asker);
-  if (!name) {
-    co_return name.error();
-  }
-  if (policy_.ignore(*name)) {
+  CO_TRY_ASSIGN(const auto name, co_await resolve(std::move(asked), asker));
+  if (policy_.ignore(name)) {
     co_return make_error(Errc::invalid_argument,
-                         "instance " + name->to_string() + " is ignored by DiscoveryIgnoreHostnameFilters");
+                         "instance " + name.to_string() + " is ignored by DiscoveryIgnoreHostnameFilters");
   }
-  forgotten_until_.erase(plain_name(*name));
-  const bool known_before = find(resolved(*name)) != nullptr;
-  const auto entry = know(*name);
+  forgotten_until_.erase(plain_name(name));
+  const bool known_before = find(resolved(name)) != nullptr;
+  const auto entry = know(name);
   auto seen = co_await fresh_look(entry);
   if (!seen && !known_before && !entry->measured() && !entry->seed && find(entry->key) == entry) {
     retire(entry);
@@ -107,8 +105,7 @@ asio::awaitable<ObservationResult> Fleet::refresh(InstanceKey key) {
   if (!entry) {
     co_return make_error(Errc::invalid_argument, "instance " + key.to_string() + " is not known");
   }
-  auto seen = co_await fresh_look(entry);
-  co_return seen;
+  co_return co_await fresh_look(entry);
 }
 
 asio::awaitable<std::shared_ptr<const Observation>> Fleet::inspect(std::shared_ptr<Fleet> self, InstanceKey key) {

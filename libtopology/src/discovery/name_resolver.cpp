@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "net/try.hpp"
+
 namespace topology {
 
 namespace asio = boost::asio;
@@ -41,11 +43,8 @@ asio::awaitable<Result<std::string>> NameResolver::resolve(std::string hostname,
   }
   const auto reject = policy.reject_resolved;
   const auto terms = terms_for(policy, asker);
-  const auto answer = co_await book_.look_up(hostname, terms);
-  if (!answer) {
-    co_return answer.error();
-  }
-  const auto& name = method == HostnameResolveMethod::ip ? answer->addresses.front() : answer->canonical_name;
+  CO_TRY_ASSIGN(const auto answer, co_await book_.look_up(hostname, terms));
+  const auto& name = method == HostnameResolveMethod::ip ? answer.addresses.front() : answer.canonical_name;
   co_return reject(name) ? hostname : name;
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/stored_json.hpp"
+#include "net/try.hpp"
 #include "topology/stored_observation.hpp"
 
 namespace topology {
@@ -61,15 +62,12 @@ std::string memory_to_stored(const DiscoveryMemory& memory) {
 }
 
 Result<DiscoveryMemory> memory_from_stored(std::string_view text) {
-  const auto fleet = stored::from_text<RememberedFleet>(text);
-  if (!fleet) {
-    return fleet.error();
-  }
-  if (fleet->version != memory_version) {
+  TRY_ASSIGN(const auto fleet, stored::from_text<RememberedFleet>(text));
+  if (fleet.version != memory_version) {
     return make_error(Errc::parse_error, "it is not a stored topology of version " + std::to_string(memory_version));
   }
   DiscoveryMemory memory;
-  for (const auto& instance : fleet->instances) {
+  for (const auto& instance : fleet.instances) {
     auto seen = from_stored(instance.observation);
     if (!seen) {
       return make_error(Errc::parse_error, instance.key.to_string() + ": " + seen.error().context);
@@ -84,12 +82,12 @@ Result<DiscoveryMemory> memory_from_stored(std::string_view text) {
     observation.check.last_seen = instance.last_seen;
     observation.check.error = "not probed since the start";
   }
-  memory.cluster_ids.insert(fleet->cluster_ids.begin(), fleet->cluster_ids.end());
-  memory.aliases.insert(fleet->aliases.begin(), fleet->aliases.end());
-  memory.domains.insert(fleet->domains.begin(), fleet->domains.end());
-  memory.alias_overrides.insert(fleet->alias_overrides.begin(), fleet->alias_overrides.end());
-  memory.masters.insert(fleet->masters.begin(), fleet->masters.end());
-  memory.unreachable = fleet->unreachable;
+  memory.cluster_ids.insert(fleet.cluster_ids.begin(), fleet.cluster_ids.end());
+  memory.aliases.insert(fleet.aliases.begin(), fleet.aliases.end());
+  memory.domains.insert(fleet.domains.begin(), fleet.domains.end());
+  memory.alias_overrides.insert(fleet.alias_overrides.begin(), fleet.alias_overrides.end());
+  memory.masters.insert(fleet.masters.begin(), fleet.masters.end());
+  memory.unreachable = fleet.unreachable;
   return memory;
 }
 

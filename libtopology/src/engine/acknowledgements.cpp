@@ -4,6 +4,7 @@
 #include "core/pause.hpp"
 #include "engine/guards.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
@@ -23,55 +24,54 @@ bool lacks_one_semi_sync_replica(const ServerState& source) {
 // What is not applied within a moment is fetched again, and until then only the master may have it.
 Done apply_briefly(Operation& operation, Server& replica, std::string channel) {
   Changes stop{mysql::StopThreads{std::move(channel), mysql::ReplicationThreads::receiver}};
-  const auto done = co_await operation.apply(replica, std::move(stop));
-  if (done && !replica.state.executed.contains(replica.state.received)) {
+  CO_TRY(co_await operation.apply(replica, std::move(stop)));
+  if (!replica.state.executed.contains(replica.state.received)) {
     Target received(replica.state.received);
     [[maybe_unused]] const auto applied = co_await poll_applied(operation, replica, std::move(received), 500ms);
   }
-  co_return done;
+  co_return Result<void>();
+}
+
+// Ends with the replica on GTIDs again. After an error, the caller undoes the changes.
+Done reconnect_by_position(Operation& operation, Server& replica, const ReplicationChannel& channel,
+                           const Result<TransactionSet>& waiting) {
+  if (!waiting || !replica.state.executed.contains(*waiting)) {
+    CO_TRY(co_await apply_briefly(operation, replica, channel.name));
+  }
+  Changes changes{mysql::StopThreads{channel.name}};
+  CO_TRY(co_await operation.apply(replica, changes));
+  mysql::SourceChange same;
+  same.channel = channel.name;
+  same.source = channel.source;
+  same.threads = mysql::ThreadsAfterChange::none;
+  if (const auto* stopped = replica.state.channel(channel.name); stopped != nullptr) {
+    auto by_position = same;
+    by_position.positioning = mysql::Positioning::coordinates;
+    by_position.coordinates = stopped->exec_coordinates;
+    // The start is a change of its own, so that an undo begins with a stop too.
+    changes = {by_position, mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
+    CO_TRY(co_await operation.apply(replica, changes));
+  }
+  CO_TRY(co_await verify_receiving(operation, replica, channel.name));
+  // The stop is sent by itself, so that the write term learns what the relay log held.
+  const mysql::Change stop = mysql::StopThreads{channel.name};
+  CO_TRY(co_await operation.attempt(replica, stop));
+  same.threads = mysql::ThreadsAfterChange::both;
+  co_return co_await operation.attempt(replica, same);
 }
 
 // With AFTER_SYNC a second waiting commit holds MariaDB's binary log, so nothing more can be logged. A receiver that
 // connects by file and position acknowledges all before that position (both tried on 10.11).
 Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationChannel channel, std::string logged) {
   // The change deletes the relay log. A replica that is cut off could neither fetch that again nor acknowledge more.
-  auto done = co_await replica.read();
+  CO_TRY(co_await replica.read());
   const auto waiting = TransactionSet::parse(Flavour::mariadb, logged);
   const auto& state = replica.state;
-  if (!done || (waiting && !state.received.contains(*waiting) && !state.executed.contains(state.received))) {
-    co_return done ? refusal("{} has not received them", replica.key()) : done;
+  if (waiting && !state.received.contains(*waiting) && !state.executed.contains(state.received)) {
+    co_return refusal("{} has not received them", replica.key());
   }
   const auto earlier = replica.journaled.pending;
-  if (!waiting || !state.executed.contains(*waiting)) {
-    done = co_await apply_briefly(operation, replica, channel.name);
-  }
-  Changes changes{mysql::StopThreads{channel.name}};
-  if (done) {
-    done = co_await operation.apply(replica, changes);
-  }
-  mysql::SourceChange same;
-  same.channel = channel.name;
-  same.source = channel.source;
-  same.threads = mysql::ThreadsAfterChange::none;
-  if (const auto* stopped = replica.state.channel(channel.name); done && stopped != nullptr) {
-    auto by_position = same;
-    by_position.positioning = mysql::Positioning::coordinates;
-    by_position.coordinates = stopped->exec_coordinates;
-    // The start is a change of its own, so that an undo begins with a stop too.
-    changes = {by_position, mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
-    done = co_await operation.apply(replica, changes);
-  }
-  if (done) {
-    done = co_await verify_receiving(operation, replica, channel.name);
-  }
-  if (done) {  // by itself, so that the write term learns what the relay log held
-    const mysql::Change stop = mysql::StopThreads{channel.name};
-    done = co_await operation.attempt(replica, stop);
-  }
-  if (done) {
-    same.threads = mysql::ThreadsAfterChange::both;
-    done = co_await operation.attempt(replica, same);
-  }
+  const auto done = co_await reconnect_by_position(operation, replica, channel, waiting);
   if (!done) {
     const auto undone = co_await operation.settle(replica);
     if (!undone) {  // so that the journal is kept
@@ -80,15 +80,13 @@ Done acknowledge_by_position(Operation& operation, Server& replica, ReplicationC
     co_return done;
   }
   replica.journaled.pending = earlier;
-  done = co_await verify_receiving(operation, replica, channel.name);
-  co_return done;
+  co_return co_await verify_receiving(operation, replica, channel.name);
 }
 
 // Changes with each commit that is logged. MariaDB shows no coordinates while its binary log is held.
 boost::asio::awaitable<Result<std::string>> read_progress(Server& master) {
   if (master.state.version.is_mariadb()) {
-    auto position = co_await master.ask(&mysql::ServerControl::read_variable, "gtid_binlog_pos");
-    co_return position;
+    co_return co_await master.ask(&mysql::ServerControl::read_variable, "gtid_binlog_pos");
   }
   const auto position = co_await master.ask(&mysql::ServerControl::read_log_position);
   co_return position ? Result<std::string>(position->to_string()) : Result<std::string>(position.error());

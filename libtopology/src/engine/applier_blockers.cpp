@@ -69,8 +69,7 @@ boost::asio::awaitable<void> read_blocker(Server& replica, ApplierBlocker tolera
       co_return;
     }
     co_await pause_for(150ms);
-    const auto again = co_await replica.read();
-    if (!again) {
+    if (!co_await replica.read()) {
       co_return;
     }
   }

@@ -27,8 +27,7 @@ boost::asio::awaitable<void> await_move(Done change, PendingMove& move) {
 
 // The pending stop keeps a thread from going on to another event group between the reading and the KILL.
 boost::asio::awaitable<void> roll_back_applier(mysql::ServerControl& control, const PendingMove& move) {
-  const bool is_stopping = co_await mysql::is_stop_pending(control, move.deadline);
-  if (!is_stopping) {
+  if (!co_await mysql::is_stop_pending(control, move.deadline)) {
     co_return;
   }
   const auto threads = co_await mysql::read_applier_threads(control, move.deadline);

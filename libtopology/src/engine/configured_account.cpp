@@ -4,21 +4,20 @@
 #include <algorithm>
 
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
 namespace {
 
 Done query_account(Operation& operation, Server& server, mysql::SourceChange& change) {
-  const auto rows = co_await rows_of(server, operation.options.credentials_query, "ReplicationCredentialsQuery");
-  if (!rows) {
-    co_return rows.error();
-  }
+  CO_TRY_ASSIGN(const auto rows,
+                co_await rows_of(server, operation.options.credentials_query, "ReplicationCredentialsQuery"));
   const auto column = [&](std::size_t index) {
-    return rows->empty() ? std::string() : std::string(rows->row(0).text(index));
+    return rows.empty() ? std::string() : std::string(rows.row(0).text(index));
   };
   if (column(0).empty()) {
-    co_return refusal("{}: ReplicationCredentialsQuery gives no {}", server.key(), rows->empty() ? "row" : "user");
+    co_return refusal("{}: ReplicationCredentialsQuery gives no {}", server.key(), rows.empty() ? "row" : "user");
   }
   change.credentials = {column(0), column(1)};
   if (!(column(2) + column(3) + column(4)).empty()) {

@@ -8,6 +8,7 @@
 #include "control/slave_position.hpp"
 #include "core/overloaded.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::operations {
@@ -57,43 +58,44 @@ Done check_interruption(Operation& operation, Server& server, Interruption inter
   const auto channel = *interruption.channel;
   const bool is_final = kind == Kind::stop || kind == Kind::reset || kind == Kind::rebuild || kind == Kind::detach;
   const bool is_running = is_started(channel.io_thread) || is_started(channel.sql_thread);
-  auto done = Result<void>();
   if (channel.has_until_condition && !server.applies_until && (!is_final || kind == Kind::detach) &&
       kind != Kind::semi_sync_replica && kind != Kind::repair) {
-    done = operation.refuse(Refusal::until_condition,
-                            "the applier of {} runs with an UNTIL condition, which a restart would drop", server.key());
+    CO_TRY(operation.refuse(Refusal::until_condition,
+                            "the applier of {} runs with an UNTIL condition, which a restart would drop",
+                            server.key()));
   }
-  if (done && !is_final && server.state.transaction_read_only) {
-    done = operation.refuse(Refusal::locked, "the replication of {} would not start again: {}", server.key(),
-                            safety::read_only_transactions);
+  if (!is_final && server.state.transaction_read_only) {
+    CO_TRY(operation.refuse(Refusal::locked, "the replication of {} would not start again: {}", server.key(),
+                            safety::read_only_transactions));
   }
-  if (done && is_final && interruption.stops_receiver) {
-    done = co_await check_departure(operation, server, channel.name);
+  if (is_final && interruption.stops_receiver) {
+    CO_TRY(co_await check_departure(operation, server, channel.name));
   }
   const auto also_receives = [&](const ReplicationChannel& each) {
     return each.name != channel.name && is_started(each.io_thread);
   };
-  if (done && is_final && interruption.stops_receiver && server.state.semi_sync.replica_status &&
+  if (is_final && interruption.stops_receiver && server.state.semi_sync.replica_status &&
       std::ranges::any_of(server.state.channels, also_receives)) {
     operation.report.warnings.push_back(  // MDEV-3793
         format("the other channels of {} will stop with error {}, because they share one semi-sync state; "
                "start them again",
                server.key(), server.state.version.is_mariadb() ? "1595" : "13122 or 1595"));
   }
-  if (done && kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window
+  if (kind != Kind::takeover && kind != Kind::stop) {  // a takeover asks before its window
     const auto stop = interruption.stop();
-    done = co_await check_stoppable(operation, server, channel, stop);
+    CO_TRY(co_await check_stoppable(operation, server, channel, stop));
   }
   const bool stops_both = is_running && (interruption.stops_receiver || !is_started(channel.io_thread)) &&
                           (interruption.stops_applier || !is_started(channel.sql_thread));
-  if (done && stops_both && channel.uses_mariadb_gtid()) {
+  if (stops_both && channel.uses_mariadb_gtid()) {
     mysql::Change deletion = mysql::ForgetSource{channel.name};
-    done = co_await check_relay_log(operation, server, std::move(deletion));
+    auto done = co_await check_relay_log(operation, server, std::move(deletion));
     if (!done && kind == Kind::stop) {
       warn_instead(operation, done, "at its next start ");
     }
+    CO_TRY(done);
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // With these options a server refuses to turn GTID positioning off (tried on MariaDB 10.11 and MySQL 8.4.2).
@@ -114,11 +116,11 @@ Done check_coordinates(Server& replica, ReplicationChannel channel) {
 Done check_new_source(Operation& operation, Server& replica, mysql::SourceChange change) {
   auto& source = operation.server(operation.options.resolve(change.source));
   const auto* const now = replica.state.channel(change.channel);
-  auto done = Result<void>();
   if (change.source.is_detached() ||
       (now != nullptr && operation.options.resolve(now->source.reattached()) == source.key())) {
-    co_return done;
+    co_return Result<void>();
   }
+  auto done = Result<void>();
   if (replica.approved_source != &source) {
     SourceUse use{.channel = change.channel, .by_gtid = change.positioning != mysql::Positioning::coordinates};
     done = co_await check_source(operation, replica, source, std::move(use));
@@ -135,9 +137,9 @@ Done check_new_source(Operation& operation, Server& replica, mysql::SourceChange
     co_return explained(done.error(), "{} cannot replicate from {}", replica.key(), source.key());
   }
   if (operation.row->kind != Kind::takeover) {  // it plans the semi-sync replicas of both masters together
-    done = co_await check_departure(operation, replica, change.channel);
+    CO_TRY(co_await check_departure(operation, replica, change.channel));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // For a stopped MariaDB channel with GTIDs; "" for any other.
@@ -275,7 +277,7 @@ Done check_departure(Operation& operation, Server& replica, std::string channel)
                                    : static_cast<std::size_t>(std::ranges::count_if(receivers, stays));
   const auto done = enforce(safety::still_commits(source.state, left), operation.request.overrides());
   replica.is_departing = done.has_value();
-  co_return done ? done : explained(done.error(), "{} is needed as a semi-sync replica", replica.key());
+  co_return explained(done, "{} is needed as a semi-sync replica", replica.key());
 }
 
 // Each server is read only while the others leave a doubt. A rebuild replaces the data, and lists its losses itself.
@@ -317,22 +319,22 @@ Done check_relay_log(Operation& operation, Server& replica, mysql::Change change
 }
 
 Done guard(Operation& operation, Server& server, mysql::Change change) {
-  auto done = Result<void>();
   if (const auto* access = std::get_if<mysql::SetWriteAccess>(&change)) {
     if (access->access != mysql::WriteAccess::writable || !server.state.read_only) {
-      co_return done;
+      co_return Result<void>();
     }
     if (operation.row->kind != Kind::takeover) {  // a takeover asks before its window
-      done = co_await check_abandoned_commits(operation, server);
+      CO_TRY(co_await check_abandoned_commits(operation, server));
     }
-    co_return done ? check_writer(operation, server) : done;
+    co_return check_writer(operation, server);
   }
   // A takeover has asked all this before its point of no return. A lost replica follows by the rules of its failover.
   const auto kind = operation.row->kind;
   if (operation.takeover || (operation.request.is_lost_replica && (kind == Kind::move || kind == Kind::repair))) {
-    co_return done;
+    co_return Result<void>();
   }
   server.applies_until = server.applies_until || std::holds_alternative<mysql::ApplyUntil>(change);
+  auto done = Result<void>();
   if (const auto* next = std::get_if<mysql::SourceChange>(&change)) {
     const auto* const now = server.state.channel(next->channel);
     if (now != nullptr && next->positioning == mysql::Positioning::coordinates) {

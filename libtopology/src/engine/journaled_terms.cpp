@@ -1,6 +1,7 @@
 // Stores a write term in a caller's journal, and reads it back.
 #include "engine/journaled_terms.hpp"
 
+#include "net/try.hpp"
 #include "recovery/stored_term.hpp"
 
 namespace topology::operations {
@@ -18,12 +19,9 @@ Done JournaledTerms::change(InstanceKey member, recovery::TermEvent event) {
   if (!term && open == nullptr) {
     co_return Result<void>();
   }
-  const auto changed =
-      recovery::next(term.value_or(recovery::WriteTerm{.writer = member, .needs_proof = false}), event);
-  if (!changed) {
-    co_return changed.error();
-  }
-  if (std::exchange(term, *changed) == *changed && is_stored_) {
+  CO_TRY_ASSIGN(const auto changed,
+                recovery::next(term.value_or(recovery::WriteTerm{.writer = member, .needs_proof = false}), event));
+  if (std::exchange(term, changed) == changed && is_stored_) {
     co_return Result<void>();
   }
   const auto stored = co_await operation_.save_term();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 
 namespace topology::recovery {
 
@@ -65,11 +66,8 @@ boost::asio::awaitable<Result<void>> scan_log(mysql::ServerControl& server, mysq
   for (auto* session = &server;;) {
     const auto deadline = std::chrono::steady_clock::now() + settings.read_timeout;
     if (!session->is_alive()) {
-      auto connected = co_await server.connect_again(deadline);
-      if (!connected) {
-        co_return connected.error();
-      }
-      replacement = std::move(*connected);
+      CO_TRY_ASSIGN(auto connected, co_await server.connect_again(deadline));
+      replacement = std::move(connected);
       session = replacement.get();
     }
     const auto events = co_await session->read_log_events(range, deadline);
@@ -124,8 +122,7 @@ boost::asio::awaitable<bool> has_only_partial_transaction(mysql::ServerControl& 
   while (!next.file.empty() && !is_whole) {
     const mysql::LogRange range{std::exchange(next, {}), channel.name};
     file = range.from.file;
-    const auto read = co_await scan_log(replica, range, settings, visit);
-    if (!read) {
+    if (!co_await scan_log(replica, range, settings, visit)) {
       co_return false;
     }
   }

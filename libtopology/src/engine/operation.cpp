@@ -9,6 +9,7 @@
 #include "engine/lock_waits.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace topology::operations {
@@ -188,10 +189,7 @@ Done Operation::check_lease() {
 // A recovery has asked the same rules in its choice.
 Done Operation::admit(Server& server, const Changes& changes) {
   for (std::size_t at = 0; row != nullptr && at < changes.size(); ++at) {
-    const auto allowed = co_await guard(*this, server, changes[at]);
-    if (!allowed) {
-      co_return allowed;
-    }
+    CO_TRY(co_await guard(*this, server, changes[at]));
     note_expected(server, changes[at]);
   }
   co_return Result<void>();
@@ -272,17 +270,13 @@ Done Operation::change_once(Server& server, mysql::Change change, Repetition rep
   }
   if (done) {
     const auto turn = co_await server.take_turn();
-    done = turn ? check_process(*this, server, change) : Result<void>(turn.error());
-    if (done && urgency_ == Urgency::recovery) {
-      done = co_await check_journaled(server);
+    CO_TRY(turn);
+    CO_TRY(check_process(*this, server, change));
+    if (urgency_ == Urgency::recovery) {
+      CO_TRY(co_await check_journaled(server));
       deadline = deadline ? std::optional(*deadline + (Clock::now() - begun)) : std::nullopt;
     }
-    if (done) {
-      done = co_await check_lease();
-    }
-    if (!done) {
-      co_return done;
-    }
+    CO_TRY(co_await check_lease());
     done = co_await send(server, **turn, change, deadline);
   }
   const bool is_silent = !done && done.error().code == Errc::timeout && urgency_ == Urgency::recovery;
@@ -359,16 +353,11 @@ Done Operation::apply(Server& server, Changes changes, std::optional<Clock::time
 }
 
 Done Operation::commit(Server& server, Changes changes) {
-  auto done = check_canceled();
-  if (done) {
-    done = co_await admit(server, changes);
-  }
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(check_canceled());
+  CO_TRY(co_await admit(server, changes));
   auto& pending = server.journaled.pending;
   auto undo = std::exchange(pending, changes);
-  done = co_await save();
+  auto done = co_await save();
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     done = co_await change(server, changes[at], Repetition::first, std::nullopt);
     if (done) {
@@ -387,14 +376,9 @@ Done Operation::commit(Server& server, Changes changes) {
 
 Done Operation::attempt(Server& server, mysql::Change change, std::optional<Clock::time_point> deadline) {
   const Changes one{change};
-  auto done = co_await admit(server, one);
-  if (done) {
-    done = co_await save();
-  }
-  if (done) {
-    done = co_await this->change(server, std::move(change), Repetition::first, deadline);
-  }
-  co_return done;
+  CO_TRY(co_await admit(server, one));
+  CO_TRY(co_await save());
+  co_return co_await this->change(server, std::move(change), Repetition::first, deadline);
 }
 
 Done Operation::fence(Server& server) {
@@ -432,8 +416,7 @@ boost::asio::awaitable<Result<bool>> Operation::run_hooks(HookMoment moment) {
   if (!ports.run_hooks) {
     co_return false;
   }
-  const auto ran = co_await ports.run_hooks(moment, report);
-  co_return ran;
+  co_return co_await ports.run_hooks(moment, report);
 }
 
 }  // namespace topology::operations

@@ -3,6 +3,7 @@
 #include "engine/operation.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
@@ -90,12 +91,9 @@ Done Operation::settle_or_retry(Server& server) {
 }
 
 Done Operation::restore(Server& server) {
-  auto done = co_await server.read_or_retry();
-  if (done) {
-    server.journaled.pending = changes_to_restore(server.prior, server.touched, server.state);
-    done = co_await settle_or_retry(server);
-  }
-  co_return done;
+  CO_TRY(co_await server.read_or_retry());
+  server.journaled.pending = changes_to_restore(server.prior, server.touched, server.state);
+  co_return co_await settle_or_retry(server);
 }
 
 Task Operation::settle_and_report(Server& server) {
@@ -152,8 +150,7 @@ boost::asio::awaitable<Report> Operation::end(Result<void> outcome) {
   }
   // The next leader finishes or undoes what the journal holds, so this program cannot tell how it ends.
   if (is_unfinished && outcome) {
-    const auto leads = co_await check_lease();
-    if (!leads) {
+    if (!co_await check_lease()) {
       outcome = make_error(Errc::canceled,
                            "the outcome is unknown, because this node lost its lease; check the cluster with status");
     }

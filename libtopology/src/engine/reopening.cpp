@@ -10,6 +10,7 @@
 #include "engine/restart_checks.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
 
@@ -119,11 +120,8 @@ boost::asio::awaitable<Result<cluster::WriteFacts>> assess_reopening(Operation& 
   // A master that has lost its role has restarted. With sync_binlog=1 it has kept all that it acknowledged.
   if (master.state.read_only && past.restart.empty() && known.rules.needs_proof && !unread.empty() &&
       has_lost_role(master.state, known)) {
-    const auto syncs = co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog");
-    if (!syncs) {
-      co_return syncs.error();
-    }
-    if (*syncs != "1") {
+    CO_TRY_ASSIGN(const auto syncs, co_await master.ask(&mysql::ServerControl::read_variable, "sync_binlog"));
+    if (syncs != "1") {
       past.restart = format("has restarted without sync_binlog=1, and cannot be compared with {}", join(unread, ", "));
     }
   }
@@ -180,8 +178,7 @@ Done store_reopening(Operation& operation, Server& master, const std::vector<Ser
     open.may_have_released = !excludes_shutdown;
   }
   recovery::TermEvent event = std::move(open);
-  const auto done = co_await change_term(operation, master, std::move(event));
-  co_return done;
+  co_return co_await change_term(operation, master, std::move(event));
 }
 
 }  // namespace topology::operations

@@ -5,6 +5,7 @@
 #include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/transactions.hpp"
 
@@ -21,8 +22,7 @@ boost::asio::awaitable<Result<recovery::DataMark>> read_present_mark(const Opera
     co_return turn.error();
   }
   const auto deadline = Clock::now() + operation.options.statement_timeout;
-  auto mark = co_await read_data_mark(**turn, deadline);
-  co_return mark;
+  co_return co_await read_data_mark(**turn, deadline);
 }
 
 // A shutdown ends a file with a Stop event, and a rotation with a Rotate event that names the next file (tried on
@@ -57,21 +57,15 @@ boost::asio::awaitable<Result<std::vector<std::string>>> find_crashes(mysql::Ser
                                                                       std::chrono::milliseconds timeout) {
   const std::string listing = "SHOW BINARY LOGS";
   const auto deadline = Clock::now() + timeout;
-  const auto files = co_await server.select(listing, listing, deadline);
-  if (!files) {
-    co_return files.error();
-  }
-  std::vector<std::string> logs(files->size() < 2 ? 1 : 0);  // nothing is left of the former process
-  for (auto next = files->size(); next-- > 1;) {
-    const auto file = files->row(next - 1);
+  CO_TRY_ASSIGN(const auto files, co_await server.select(listing, listing, deadline));
+  std::vector<std::string> logs(files.size() < 2 ? 1 : 0);  // nothing is left of the former process
+  for (auto next = files.size(); next-- > 1;) {
+    const auto file = files.row(next - 1);
     const BinlogCoordinates end{std::string(file.text("Log_name")),
                                 file.number<std::uint64_t>("File_size").value_or(0)};
-    const std::string next_file(files->row(next).text("Log_name"));
-    const auto closed = co_await is_closed(server, end, next_file, timeout);
-    if (!closed) {
-      co_return closed.error();
-    }
-    logs.insert(logs.end(), *closed ? 0 : 1, next_file);
+    const std::string next_file(files.row(next).text("Log_name"));
+    CO_TRY_ASSIGN(const auto closed, co_await is_closed(server, end, next_file, timeout));
+    logs.insert(logs.end(), closed ? 0 : 1, next_file);
     if (end.file == first_file || (first_file.empty() && !logs.empty())) {
       break;
     }
@@ -114,13 +108,10 @@ boost::asio::awaitable<Result<recovery::DataMark>> read_data_mark(mysql::ServerC
       "SELECT COUNT(*) AS has_tables, UNIX_TIMESTAMP(MAX(CREATE_TIME)) AS created, UNIX_TIMESTAMP(MAX(UPDATE_TIME)) AS "
       "written FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = 'help_category' AND "
       "ENGINE IN ('Aria', 'MyISAM')";
-  const auto times = co_await server.select(file_times, file_times, deadline);
-  if (!times) {
-    co_return times.error();
-  }
-  if (!times->empty() && times->row(0).flag("has_tables")) {
-    mark.table_created = times->row(0).number<std::int64_t>("created").value_or(0);
-    mark.file_written = times->row(0).number<std::int64_t>("written").value_or(0);
+  CO_TRY_ASSIGN(const auto times, co_await server.select(file_times, file_times, deadline));
+  if (!times.empty() && times.row(0).flag("has_tables")) {
+    mark.table_created = times.row(0).number<std::int64_t>("created").value_or(0);
+    mark.file_written = times.row(0).number<std::int64_t>("written").value_or(0);
   }
   co_return mark;
 }
@@ -166,12 +157,9 @@ boost::asio::awaitable<Result<RestartFindings>> examine_restart(mysql::ServerCon
     co_return found;
   }
   const auto deadline = Clock::now() + statement_timeout;
-  auto now = co_await read_data_mark(control, deadline);
-  if (!now) {
-    co_return now.error();
-  }
-  now->process = state.started;
-  if (const auto change = recovery::describe_replaced_data(state, *last_mark, *now); !change.empty()) {
+  CO_TRY_ASSIGN(auto now, co_await read_data_mark(control, deadline));
+  now.process = state.started;
+  if (const auto change = recovery::describe_replaced_data(state, *last_mark, now); !change.empty()) {
     found.doubt = {DataDoubt::Cause::restore,
                    "seems to be restored from a backup beside its old binary logs: " + change,
                    recovery::originating_on(state, TransactionSet(state.binlog_state))};

@@ -6,6 +6,7 @@
 #include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
@@ -104,17 +105,14 @@ Done Server::end_earlier_sessions(mysql::ServerControl& control) {
     co_return Result<void>();
   }
   const auto deadline = Clock::now() + options_.statement_timeout;
-  const auto now = co_await control.read_state(deadline);
-  if (!now) {
-    co_return now.error();
-  }
-  const auto started = start_of(*now, std::chrono::system_clock::now());
+  CO_TRY_ASSIGN(const auto now, co_await control.read_state(deadline));
+  const auto started = start_of(now, std::chrono::system_clock::now());
   const auto tolerance = urgency_ == Urgency::planned ? 2s : 5s;
   const bool is_new_process =
       journaled.started != std::chrono::sys_seconds() && started > journaled.started + tolerance;
   has_restarted_ = has_restarted_ || is_new_process;
   journaled.started = started;
-  latest_start_ = now->started;
+  latest_start_ = now.started;
   for (const auto session : journaled.sessions) {
     if (is_new_process || session == control.connection_id()) {
       continue;
@@ -238,11 +236,8 @@ boost::asio::awaitable<mysql::ServerControl*> Server::spare_session() {
 
 Done Server::open_lock_session() {
   lock_.reset();  // the account may have no connection for both
-  auto connected = co_await log_in(connect_, options_.connect_timeout, 10);
-  if (!connected) {
-    co_return connected.error();
-  }
-  lock_ = std::move(*connected);
+  CO_TRY_ASSIGN(auto connected, co_await log_in(connect_, options_.connect_timeout, 10));
+  lock_ = std::move(connected);
   lock_->set_liveness_interval(liveness_interval());
   journaled.sessions.push_back(lock_->connection_id());
   co_return Result<void>();

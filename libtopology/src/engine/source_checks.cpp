@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/guards.hpp"
+#include "net/try.hpp"
 #include "recovery/following.hpp"
 #include "safety/server_ids.hpp"
 
@@ -130,12 +131,8 @@ Done check_source(Operation& operation, Server& replica, Server& source, SourceU
   if (&replica == &source) {
     co_return refusal(Refusal::cycle, "a server cannot replicate from itself");
   }
-  auto done = Result<void>();
   if (!source.is_read()) {
-    done = co_await source.read();
-  }
-  if (!done) {
-    co_return done;
+    CO_TRY(co_await source.read());
   }
   if (use.by_gtid && source.state.version.is_mariadb()) {
     co_await source.read_log_start();
@@ -143,7 +140,7 @@ Done check_source(Operation& operation, Server& replica, Server& source, SourceU
   const auto judge = [&] {
     return enforce(objections_to_source(operation, replica, source, use), operation.request.overrides());
   };
-  done = judge();
+  Result<void> done = judge();
   if (is_refused_as(done, Refusal::errant_transactions) || is_refused_as(done, Refusal::other_cluster)) {
     auto above = servers_above(operation, replica);
     std::ranges::copy(servers_above(operation, source), std::back_inserter(above));

@@ -12,6 +12,7 @@
 #include "engine/guards.hpp"
 #include "engine/log_scan.hpp"
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
@@ -52,11 +53,8 @@ std::string unapplied_part(const ServerState& state, const Target& target) {
 // True when the server says that it has applied the target. Otherwise its state decides, also after a late answer.
 boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server& server, Target target,
                                                     std::chrono::milliseconds interval) {
-  const auto turn = co_await server.take_turn();
-  if (!turn) {
-    co_return turn.error();
-  }
-  const auto& version = (*turn)->version();
+  CO_TRY_ASSIGN(const auto turn, co_await server.take_turn());
+  const auto& version = turn->version();
   const bool by_gtid = target.coordinates.empty();
   // MASTER_GTID_WAIT looks only at gtid_slave_pos, and would wait in vain for what was written on this server.
   const auto wanted =
@@ -68,7 +66,7 @@ boost::asio::awaitable<Result<bool>> wait_on_server(Operation& operation, Server
       by_gtid ? mysql::wait_statement(version, wanted, interval)
               : mysql::position_wait_statement(version, target.channel.value_or(""), target.coordinates, interval);
   const auto deadline = Clock::now() + interval + operation.options.connect_timeout / 2;
-  auto asking = (*turn)->select(std::move(statement), "", deadline);
+  auto asking = turn->select(std::move(statement), "", deadline);
   const auto rows = co_await std::move(asking);
   // MySQL keeps its GTIDs after gtid_mode is set to OFF, but refuses to wait for them.
   constexpr unsigned gtid_mode_off = 3062;
@@ -137,13 +135,8 @@ Done await_connection(Operation& operation, Server& replica, std::string channel
 Done fetch_rest_of_transaction(Operation& operation, Server& replica, Target received, Clock::time_point deadline) {
   const auto channel = *received.channel;
   Changes start{mysql::StartThreads{channel, mysql::ReplicationThreads::receiver}};
-  auto done = co_await operation.apply(replica, std::move(start));
-  if (done) {
-    done = co_await wait_until_applied(operation, replica, received, deadline);
-  }
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(co_await operation.apply(replica, std::move(start)));
+  CO_TRY(co_await wait_until_applied(operation, replica, received, deadline));
   const std::function<bool(const ServerState&)> is_idle = [&](const ServerState& state) {
     const auto* now = state.channel(channel);
     return now == nullptr ||
@@ -151,7 +144,7 @@ Done fetch_rest_of_transaction(Operation& operation, Server& replica, Target rec
   };
   const auto limit = std::min(deadline, Clock::now() + 500ms);
   const auto waited = co_await await_state(operation, replica, is_idle, limit);
-  co_return waited ? done : waited.error();
+  co_return waited ? Result<void>() : waited.error();
 }
 
 }  // namespace
@@ -162,9 +155,8 @@ boost::asio::awaitable<bool> ends_in_partial_transaction(Operation& operation, S
   if (!turn || now == nullptr) {
     co_return false;
   }
-  const bool is_partial = co_await recovery::has_only_partial_transaction(**turn, *now, replica.state.server_id,
-                                                                          operation.options.pseudo_gtid);
-  co_return is_partial;
+  co_return co_await recovery::has_only_partial_transaction(**turn, *now, replica.state.server_id,
+                                                            operation.options.pseudo_gtid);
 }
 
 boost::asio::awaitable<Result<bool>> await_state(Operation& operation, Server& server,
@@ -175,11 +167,8 @@ boost::asio::awaitable<Result<bool>> await_state(Operation& operation, Server& s
       co_return false;
     }
     co_await pause_for(pause);
-    auto done = co_await server.read();
-    done = done ? operation.check_canceled() : done;
-    if (!done) {
-      co_return done.error();
-    }
+    CO_TRY(co_await server.read());
+    CO_TRY(operation.check_canceled());
   }
   co_return true;
 }
@@ -193,10 +182,7 @@ boost::asio::awaitable<Result<bool>> poll_applied(Operation& operation, Server& 
       co_return applied;
     }
   }
-  const auto read = co_await server.read();
-  if (!read) {
-    co_return read.error();
-  }
+  CO_TRY(co_await server.read());
   const auto what = unapplied_part(server.state, target);
   if (what.empty()) {
     co_return true;
@@ -212,9 +198,7 @@ boost::asio::awaitable<Result<bool>> poll_applied(Operation& operation, Server& 
 Done wait_until_applied(Operation& operation, Server& server, Target target, Clock::time_point deadline) {
   const auto begun = Clock::now();
   for (bool is_shown = false;;) {
-    if (auto allowed = operation.check_canceled(); !allowed) {
-      co_return allowed;
-    }
+    CO_TRY(operation.check_canceled());
     const auto applied = co_await poll_applied(operation, server, target, 500ms);
     if (!applied || *applied) {
       co_return applied ? Result<void>() : applied.error();
@@ -251,8 +235,7 @@ Done wait_until_able_to_serve(Operation& operation, Server& source, TransactionS
     position = gtids.empty() ? position : TransactionSet(std::move(expected));
   }
   Target target(std::move(position));
-  const auto done = co_await wait_until_applied(operation, source, std::move(target), deadline);
-  co_return done;
+  co_return co_await wait_until_applied(operation, source, std::move(target), deadline);
 }
 
 // A receiver stops after any event, also in the middle of a transaction, and then the applier never reaches its
@@ -272,10 +255,10 @@ Done drain_relay_log(Operation& operation, Server& replica, std::string channel)
     const Target received(channel, now->read_coordinates);
     if (by_gtid) {
       Target whole(replica.state.received);
-      done = co_await wait_until_applied(operation, replica, std::move(whole), deadline);
+      CO_TRY(co_await wait_until_applied(operation, replica, std::move(whole), deadline));
     }
-    if (!done || (by_gtid && (!was_receiving || received.coordinates.empty()))) {
-      co_return done;
+    if (by_gtid && (!was_receiving || received.coordinates.empty())) {
+      co_return Result<void>();
     }
     const auto limit = std::min(deadline, Clock::now() + 500ms);
     done = co_await wait_until_applied(operation, replica, received, limit);
@@ -339,38 +322,31 @@ Done verify_receiving(Operation& operation, Server& replica, std::string channel
       co_return Result<void>();  // the source is alive, and the replica has an account of its own
     }
   }
-  auto done = co_await await_connection(operation, replica, channel);
-  if (done) {
-    const bool is_renewed = co_await renew_password(operation, replica, channel);
-    if (is_renewed) {
-      done = co_await await_connection(operation, replica, channel);
-    }
+  CO_TRY(co_await await_connection(operation, replica, channel));
+  if (co_await renew_password(operation, replica, channel)) {
+    CO_TRY(co_await await_connection(operation, replica, channel));
   }
   // The applier stops when it cannot roll a half-received transaction back (tried with MyISAM on MySQL 8.4.2).
-  if (done && rollback == Rollback::expected) {
+  if (rollback == Rollback::expected) {
     const std::function<bool(const ServerState&)> has_passed = [&](const ServerState& state) {
       const auto* now = state.channel(channel);
       return now == nullptr || !now->is_replicating() || now->exec_coordinates == now->read_coordinates;
     };
     const auto limit = Clock::now() + 1s + replica.network_time(Exchange::answer);
-    const auto passed = co_await await_state(operation, replica, has_passed, limit);
-    done = passed ? done : passed.error();
+    CO_TRY(co_await await_state(operation, replica, has_passed, limit));
   }
   // Coordinates are shown before the source has accepted them, so they are judged a moment later.
-  if (const auto* now = replica.state.channel(channel); done && now != nullptr && !now->uses_gtid()) {
-    const auto pause = 20ms + time_between(replica, operation.source_of(*now), Exchange::answer);
-    co_await pause_for(pause);
-    done = co_await replica.read();
+  if (const auto* now = replica.state.channel(channel); now != nullptr && !now->uses_gtid()) {
+    co_await pause_for(20ms + time_between(replica, operation.source_of(*now), Exchange::answer));
+    CO_TRY(co_await replica.read());
   }
-  if (done) {
-    done = co_await restart_other_receivers(operation, replica, channel);
-  }
+  CO_TRY(co_await restart_other_receivers(operation, replica, channel));
   const auto* now = replica.state.channel(channel);
-  if (!done || now == nullptr) {
-    co_return done ? refusal("{} has lost its replication settings", replica.key()) : done;
+  if (now == nullptr) {
+    co_return refusal("{} has lost its replication settings", replica.key());
   }
   if (now->io_thread == ThreadState::running && !now->read_coordinates.empty() && !has_thread_error(*now)) {
-    co_return done;
+    co_return Result<void>();
   }
   const auto& reason = now->last_io_errno != 0 ? now->last_io_error : now->last_sql_error;
   co_return make_error(Errc::query_failed, format("{} was pointed at {} and does not replicate: {}", replica.key(),

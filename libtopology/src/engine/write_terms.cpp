@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/journaled_terms.hpp"
+#include "net/try.hpp"
 #include "recovery/ackers.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
@@ -104,8 +105,7 @@ Done change_term(Operation& operation, const Server& member, recovery::TermEvent
   if (is_model && operation.journaled_term && operation.row == nullptr &&
       std::holds_alternative<recovery::term::Open>(event)) {
     JournaledTerms own(operation);
-    const auto stored = co_await own.change(member.key(), std::move(event));
-    co_return stored;
+    co_return co_await own.change(member.key(), std::move(event));
   }
   if (is_model || !(recovery::concerns_writer(event) || needs_proof(operation, member))) {
     co_return Result<void>();
@@ -113,11 +113,8 @@ Done change_term(Operation& operation, const Server& member, recovery::TermEvent
   if (const auto* const open = std::get_if<recovery::term::Open>(&event)) {
     operation.server(open->writer).note_write_term();
   }
-  auto done = co_await operation.check_lease();
-  if (done) {
-    done = co_await operation.terms().change(member.key(), std::move(event));
-  }
-  co_return done;
+  CO_TRY(co_await operation.check_lease());
+  co_return co_await operation.terms().change(member.key(), std::move(event));
 }
 
 recovery::term::Open opening_of(const Server& server, const std::vector<Server*>& replicas) {
@@ -248,8 +245,7 @@ Done record_in_term(Operation& operation, Server& server, const mysql::Change& c
     if (auto& source = operation.server(known_name(operation, name)); is_writer(operation, source)) {
       events.emplace_back(&source, recovery::term::Admit{{server.key(), server.state.started}});
     } else if (!std::holds_alternative<mysql::SemiSyncReplica>(change)) {
-      const bool is_unfenced = co_await is_unfenced_old_master(operation, source);
-      if (is_unfenced) {
+      if (co_await is_unfenced_old_master(operation, source)) {
         done = operation.refuse(Refusal::second_writer,
                                 "{} would acknowledge commits of old master {}, which is not fenced", server.key(),
                                 source.key());

@@ -9,6 +9,7 @@
 #include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "core/time_slice.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -100,16 +101,10 @@ ModelSession::Answer<std::unique_ptr<ControlBackend>> ModelSession::connect(boos
   const bool logs_in = !options.held_session;
   std::unique_ptr<ControlBackend> real;
   if (const auto known = model->servers.find(key); known == model->servers.end() || known->second.is_real) {
-    auto connected = co_await ControlSession::connect(std::move(executor), std::move(options), deadline);
-    if (!connected) {
-      co_return connected;
-    }
-    real = std::move(*connected);
+    CO_TRY_ASSIGN(auto connected, co_await ControlSession::connect(std::move(executor), std::move(options), deadline));
+    real = std::move(connected);
     real->server.is_outside = is_outside;
-    const auto read = co_await read_into(*model, *real, deadline);
-    if (!read) {
-      co_return read.error();
-    }
+    CO_TRY(co_await read_into(*model, *real, deadline));
   }
   co_await share_event_loop(*model);
   auto& modeled = model->servers.at(key);
@@ -195,8 +190,7 @@ ModelSession::Answer<bool> ModelSession::is_commit_blocked(Deadline deadline) {
   if (!real_) {
     co_return modeled_.lock_holder != 0;
   }
-  const auto is_blocked = co_await real_->is_commit_blocked(deadline);
-  co_return is_blocked;
+  co_return co_await real_->is_commit_blocked(deadline);
 }
 
 ModelSession::Answer<bool> ModelSession::wait(Applied wanted, Deadline deadline) {
@@ -231,10 +225,7 @@ ModelSession::Answer<void> ModelSession::check_privileges(const ControlStatement
 
 ModelSession::Answer<void> ModelSession::execute(const Change& change, ControlStatements statements,
                                                  Deadline deadline) {
-  const auto granted = co_await check_privileges(statements, deadline);
-  if (!granted) {
-    co_return granted;
-  }
+  CO_TRY(co_await check_privileges(statements, deadline));
   co_await share_event_loop(*model_);
   using Fault = ServerModel::Fault;
   const auto fault = is_alive() && model_->before_change ? model_->before_change(server.key, change) : Fault::none;

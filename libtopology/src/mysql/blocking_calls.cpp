@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "net/resolve.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -235,11 +236,8 @@ asio::awaitable<Result<ResolvedHost>> resolve_host(std::string host, Deadline de
 }
 
 asio::awaitable<Result<std::vector<std::string>>> resolve(std::string host, Deadline deadline) {
-  auto resolved = co_await resolve_host(std::move(host), deadline);
-  if (!resolved) {
-    co_return resolved.error();
-  }
-  co_return std::move(resolved->addresses);
+  CO_TRY_ASSIGN(auto resolved, co_await resolve_host(std::move(host), deadline));
+  co_return std::move(resolved.addresses);
 }
 
 }  // namespace topology::mysql

@@ -169,8 +169,7 @@ asio::awaitable<Result<StatementResults>> Session::Connection::send(std::string_
   stop_watching();
   waits_ = 0;
   const auto wait = client_->start_query(statements);
-  auto results = co_await finish_query(wait, deadline);
-  co_return results;
+  co_return co_await finish_query(wait, deadline);
 }
 
 asio::awaitable<Result<StatementResults>> Session::Connection::poll(std::string_view statements, Deadline deadline) {

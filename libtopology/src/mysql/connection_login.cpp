@@ -9,6 +9,7 @@
 #include "mysql/connection.hpp"
 #include "mysql/server_error.hpp"
 #include "mysql/without_sigpipe.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -124,11 +125,8 @@ asio::awaitable<Result<void>> Session::Connection::connect_to(std::string host, 
   check_ =
       std::make_shared<CertificateCheck>(options_, is_anonymous_ ? OnFailure::complete_handshake : OnFailure::abort);
   ConnectAttempt attempt{std::move(host), tls, is_anonymous_, check_};
-  const auto started = co_await start_connect(std::move(attempt), deadline);
-  if (!started) {
-    co_return started.error();
-  }
-  const WaitFor wait = *started;
+  CO_TRY_ASSIGN(const auto started, co_await start_connect(std::move(attempt), deadline));
+  const WaitFor wait = started;
   // The library drops the cause of a TCP handshake that fails late (tried on Connector/C 3.3.20), and finding it out
   // would cost the failure detector another round trip. Only a name may have further addresses for the library to try.
   awaits_tcp_handshake_ = wait.write && !verifies_name(options_.tls);
@@ -170,8 +168,7 @@ asio::awaitable<Result<WaitFor>> Session::Connection::start_connect(ConnectAttem
   BlockingCall call = [options = options_, attempt](ClientConnection& client) {
     return client.start_connect(options, attempt);
   };
-  const auto wait = co_await call_blocking(std::move(call), deadline);
-  co_return wait;
+  co_return co_await call_blocking(std::move(call), deadline);
 }
 
 // What the TLS options do not allow, of all that the last attempt has seen.

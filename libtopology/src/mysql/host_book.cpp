@@ -154,8 +154,7 @@ asio::awaitable<Result<HostAnswer>> HostBook::look_up(std::string host, LookUpTe
     co_return HostAnswer{host, {host}};
   }
   const auto rows = rows_;
-  auto answer = co_await rows->look_up(std::move(host), terms);
-  co_return answer;
+  co_return co_await rows->look_up(std::move(host), terms);
 }
 
 void HostBook::expire() {

@@ -15,6 +15,7 @@
 #include "mysql/probe_batch.hpp"
 #include "mysql/replica_list.hpp"
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 #include "topology/mysql/session.hpp"
 #include "topology/server_identity.hpp"
 
@@ -161,17 +162,11 @@ class InstanceProber::State {
 
   asio::awaitable<Result<PartResults>> measure(Deadline deadline) {
     if (!is_connected()) {
-      const auto connected = co_await connect(deadline);
-      if (!connected) {
-        co_return connected.error();
-      }
+      CO_TRY(co_await connect(deadline));
     }
     auto results = co_await ask(deadline);
     if (variables_outdated_ || (results && plugins_changed(*results))) {
-      const auto known = co_await learn_variables(deadline);
-      if (!known) {
-        co_return known.error();
-      }
+      CO_TRY(co_await learn_variables(deadline));
       results = co_await ask(deadline);
     }
     if (results && has_torn_source(results->get(Part::channels))) {
@@ -186,11 +181,8 @@ class InstanceProber::State {
   asio::awaitable<Result<void>> connect(Deadline deadline) {
     auto options = settings_->connect_options(key_);
     const Deadline connect_deadline = std::min(deadline, Clock::now() + settings_->connect_timeout);
-    auto session = co_await Session::connect(executor_, std::move(options), connect_deadline);
-    if (!session) {
-      co_return session.error();
-    }
-    session_ = std::move(*session);
+    CO_TRY_ASSIGN(auto session, co_await Session::connect(executor_, std::move(options), connect_deadline));
+    session_ = std::move(session);
     connected_at_ = Clock::now();
     schedule_ = {};
     compare_tls_key();
@@ -234,17 +226,14 @@ class InstanceProber::State {
     }
     items.push_back({Part::version, version_statement()});
     items.push_back({Part::variable_names, variable_names_statement()});
-    auto batch = co_await run(std::move(items), deadline);
-    if (!batch) {
-      co_return batch.error();
-    }
-    const auto& version = batch->get(Part::version);
+    CO_TRY_ASSIGN(auto batch, co_await run(std::move(items), deadline));
+    const auto& version = batch.get(Part::version);
     if (version.empty()) {
       co_return make_error(Errc::unsupported, key_.to_string() + ": the server does not tell its version");
     }
     version_ = parse_server_version(version.row(0).text("version"), version.row(0).text("version_comment"));
     dialect_ = &dialect_for(version_);
-    take_variable_names(*batch);
+    take_variable_names(batch);
     co_return Result<void>();
   }
 
@@ -252,11 +241,8 @@ class InstanceProber::State {
   asio::awaitable<Result<void>> learn_maxscale(Deadline deadline) {
     std::vector<BatchItem> items;
     items.push_back({Part::maxscale_version, maxscale_version_statement()});
-    auto batch = co_await run(std::move(items), deadline);
-    if (!batch) {
-      co_return batch.error();
-    }
-    if (const auto version = decode_maxscale_version(batch->get(Part::maxscale_version))) {
+    CO_TRY_ASSIGN(auto batch, co_await run(std::move(items), deadline));
+    if (const auto version = decode_maxscale_version(batch.get(Part::maxscale_version))) {
       version_ = *version;
       dialect_ = &dialect_for(version_);
       has_semi_sync_variables_ = false;
@@ -269,11 +255,8 @@ class InstanceProber::State {
   asio::awaitable<Result<void>> learn_variables(Deadline deadline) {
     std::vector<BatchItem> items;
     items.push_back({Part::variable_names, variable_names_statement()});
-    auto batch = co_await run(std::move(items), deadline);
-    if (!batch) {
-      co_return batch.error();
-    }
-    take_variable_names(*batch);
+    CO_TRY_ASSIGN(auto batch, co_await run(std::move(items), deadline));
+    take_variable_names(batch);
     co_return Result<void>();
   }
 
@@ -332,11 +315,8 @@ class InstanceProber::State {
     auto apart = items_due(Due::by_itself, now);
     auto results = co_await run(std::move(together), deadline);
     if (results && !apart.empty()) {
-      auto more = co_await run(std::move(apart), deadline);
-      if (!more) {
-        co_return more.error();
-      }
-      results->merge(std::move(*more));
+      CO_TRY_ASSIGN(auto more, co_await run(std::move(apart), deadline));
+      results->merge(std::move(more));
     }
     co_return results;
   }
@@ -346,17 +326,14 @@ class InstanceProber::State {
     const auto asked = items;
     const auto sending = dialect_ == nullptr ? Sending::together : dialect_->sending;
     auto& session = *session_;
-    auto batch = co_await run_batch(session, std::move(items), sending, deadline);
-    if (!batch) {
-      co_return batch.error();
-    }
-    round_trips_ += batch->round_trips;
-    reached_ = reached_ || batch->results.has(Part::variables) || batch->results.has(Part::channels);
+    CO_TRY_ASSIGN(auto batch, co_await run_batch(session, std::move(items), sending, deadline));
+    round_trips_ += batch.round_trips;
+    reached_ = reached_ || batch.results.has(Part::variables) || batch.results.has(Part::channels);
     const auto now = Clock::now();
     for (const auto& item : asked) {
       schedule_.succeeded(item.part, now, interval_of(item.part));
     }
-    for (const auto& failure : batch->failures) {
+    for (const auto& failure : batch.failures) {
       auto error = explain(failure);
       if (is_essential(failure.part)) {
         variables_outdated_ = failure.error.number == server_errno::unknown_variable;
@@ -369,8 +346,8 @@ class InstanceProber::State {
         schedule_.failed(failure.part, error, now + settings_->failed_part_retry);
       }
     }
-    keep_slow_parts(batch->results);
-    co_return std::move(batch->results);
+    keep_slow_parts(batch.results);
+    co_return std::move(batch.results);
   }
 
   [[nodiscard]] std::chrono::seconds interval_of(Part part) const noexcept {

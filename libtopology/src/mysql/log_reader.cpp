@@ -6,6 +6,7 @@
 
 #include "mysql/blocking_calls.hpp"
 #include "mysql/connection.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 namespace {
@@ -42,10 +43,7 @@ boost::asio::awaitable<Result<void>> Session::read_binary_logs(std::string file,
       "SET @master_binlog_checksum = @@GLOBAL.binlog_checksum, @source_binlog_checksum = @@GLOBAL.binlog_checksum, "
       "@mariadb_slave_capability = 4";
   auto deadline = std::chrono::steady_clock::now() + timeout;
-  const auto announced = co_await execute(abilities, deadline);
-  if (!announced) {
-    co_return announced.error();
-  }
+  CO_TRY(co_await execute(abilities, deadline));
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto name = connection_->options().server.to_string();
   const auto transfer =

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "mysql/server_text.hpp"
+#include "net/try.hpp"
 
 namespace topology::mysql {
 
@@ -64,11 +65,8 @@ asio::awaitable<Result<BatchOutcome>> run_batch(Session& session, std::vector<Ba
   BatchPlan plan(std::move(items), sending);
   while (!plan.done()) {
     auto text = plan.next_text();
-    auto answer = co_await session.poll(std::move(text), deadline);
-    if (!answer) {
-      co_return answer.error();
-    }
-    plan.take(std::move(*answer), outcome);
+    CO_TRY_ASSIGN(auto answer, co_await session.poll(std::move(text), deadline));
+    plan.take(std::move(answer), outcome);
   }
   co_return std::move(outcome);
 }

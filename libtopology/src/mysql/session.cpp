@@ -66,15 +66,13 @@ asio::awaitable<Result<std::unique_ptr<Session>>> Session::connect(asio::any_io_
 asio::awaitable<Result<StatementResults>> Session::query(std::string statements, Deadline deadline) {
   const auto connection = connection_;
   auto operation = connection->query(std::move(statements), Connection::Pacing::none, deadline);
-  auto results = co_await without_throwing(std::move(operation));
-  co_return results;
+  co_return co_await without_throwing(std::move(operation));
 }
 
 asio::awaitable<Result<StatementResults>> Session::poll(std::string statements, Deadline deadline) {
   const auto connection = connection_;
   auto operation = connection->query(std::move(statements), Connection::Pacing::learned, deadline);
-  auto results = co_await without_throwing(std::move(operation));
-  co_return results;
+  co_return co_await without_throwing(std::move(operation));
 }
 
 asio::awaitable<Result<ResultSet>> Session::execute(std::string statement, Deadline deadline) {
@@ -95,8 +93,7 @@ asio::awaitable<Result<ResultSet>> Session::execute(std::string statement, Deadl
 asio::awaitable<Result<void>> Session::ping(Deadline deadline) {
   const auto connection = connection_;
   auto operation = connection->ping(deadline);
-  auto result = co_await without_throwing(std::move(operation));
-  co_return result;
+  co_return co_await without_throwing(std::move(operation));
 }
 
 asio::awaitable<void> Session::close(Deadline deadline) {

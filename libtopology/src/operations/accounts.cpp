@@ -8,6 +8,7 @@
 #include "control/control_statements.hpp"
 #include "engine/account_trial.hpp"
 #include "mysql/server_error.hpp"
+#include "net/try.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "topology/mysql/server_model.hpp"
 
@@ -18,14 +19,11 @@ namespace {
 using mysql::ServerControl;
 
 Done read_stored_account(Server& replica, mysql::SourceChange& change) {
-  const auto rows =
-      co_await rows_of(replica, "SELECT Channel_name, User_name, User_password FROM mysql.slave_master_info",
-                       "reading mysql.slave_master_info");
-  if (!rows) {
-    co_return rows.error();
-  }
-  for (std::size_t index = 0; index < rows->size(); ++index) {
-    if (const auto row = rows->row(index);
+  CO_TRY_ASSIGN(const auto rows,
+                co_await rows_of(replica, "SELECT Channel_name, User_name, User_password FROM mysql.slave_master_info",
+                                 "reading mysql.slave_master_info"));
+  for (std::size_t index = 0; index < rows.size(); ++index) {
+    if (const auto row = rows.row(index);
         row.text("Channel_name") == change.channel && !row.text("User_name").empty()) {
       change.credentials = {std::string(row.text("User_name")), std::string(row.text("User_password"))};
       co_return Result<void>();
@@ -104,9 +102,7 @@ boost::asio::awaitable<Result<bool>> check_account(Operation& operation, const S
                                                    Login login) {
   const auto accepted = co_await try_account(operation, next, login);
   if (!accepted && accepted.error().number == mysql::server_errno::too_many_connections) {
-    if (const auto allowed = refuse_full_source(operation, next); !allowed) {
-      co_return allowed.error();
-    }
+    CO_TRY(refuse_full_source(operation, next));
   }
   if (accepted || present.has_failed() ||
       (accepted.error().code != Errc::access_denied && !is_from_server(accepted.error()))) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 
@@ -39,14 +40,11 @@ Done check_absent_replicas(Operation& operation, Server& master, std::string fir
   }
   co_await operation.read_all(absent);
   co_await master.read_log_start();
-  const auto purged = co_await master.ask(&mysql::ServerControl::read_logged_before, first_kept);
-  if (!purged) {
-    co_return purged.error();
-  }
+  CO_TRY_ASSIGN(const auto purged, co_await master.ask(&mysql::ServerControl::read_logged_before, first_kept));
   for (const auto* server : absent) {
     const auto seen = TransactionSet::parse(server->instance->version.flavour, server->instance->executed_gtid_set);
     const auto has = server->is_read() || !seen ? transactions_of(*server) : *seen;
-    if (has.contains(master.state.purged) && !has.contains(*purged)) {
+    if (has.contains(master.state.purged) && !has.contains(purged)) {
       co_return refusal(Refusal::needed_logs,
                         "{} needs the binary logs before {} to follow {}; let it rejoin, or forget it", server->key(),
                         first_kept, master.key());
@@ -76,8 +74,7 @@ Done check_needed_logs(Operation& operation, Server& server, BinlogCoordinates f
                         first_kept.file);
     }
   }
-  const auto done = co_await check_absent_replicas(operation, server, first_kept.file);
-  co_return done;
+  co_return co_await check_absent_replicas(operation, server, first_kept.file);
 }
 
 }  // namespace
@@ -105,24 +102,17 @@ Done flush_logs(Operation& operation, Server& server) {
 }
 
 Done purge_logs(Operation& operation, Server& server) {
-  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
-  if (!files) {
-    co_return files.error();
-  }
+  CO_TRY_ASSIGN(const auto files, co_await server.ask(&mysql::ServerControl::read_binary_logs));
   const auto& value = operation.request.value;
-  const BinlogCoordinates first_kept{value == "latest" && !files->empty() ? files->back() : value};
-  if (std::ranges::count(*files, first_kept.file) == 0) {
+  const BinlogCoordinates first_kept{value == "latest" && !files.empty() ? files.back() : value};
+  if (std::ranges::count(files, first_kept.file) == 0) {
     co_return refusal("{} has no binary log {}", server.key(), value);
   }
-  auto done = Result<void>();
-  if (first_kept.file != files->front() && !operation.request.allows(Refusal::needed_logs)) {
-    done = co_await check_needed_logs(operation, server, first_kept);
+  if (first_kept.file != files.front() && !operation.request.allows(Refusal::needed_logs)) {
+    CO_TRY(co_await check_needed_logs(operation, server, first_kept));
   }
-  if (done) {
-    Changes purge{mysql::PurgeLogs{first_kept.file}};
-    done = co_await operation.commit(server, std::move(purge));
-  }
-  co_return done;
+  Changes purge{mysql::PurgeLogs{first_kept.file}};
+  co_return co_await operation.commit(server, std::move(purge));
 }
 
 }  // namespace topology::operations

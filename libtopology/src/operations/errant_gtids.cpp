@@ -1,6 +1,7 @@
 // Finds and repairs transactions of a MySQL replica that its sources do not have.
 #include "control/rewind_statements.hpp"
 #include "engine/server_queries.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 
@@ -23,10 +24,7 @@ boost::asio::awaitable<Result<TransactionSet>> read_errant(Operation& operation,
   std::erase(upstream, replica.state.server_uuid);
   for (const auto& channel : channels) {
     auto& source = operation.source_of(channel);
-    const auto read = co_await source.read();
-    if (!read) {
-      co_return read.error();
-    }
+    CO_TRY(co_await source.read());
     errant = errant.subtracted(source.state.executed);
     if (channel_from(operation, source, replica) != nullptr) {
       upstream.push_back(replica.state.server_uuid);
@@ -43,10 +41,7 @@ boost::asio::awaitable<Result<TransactionSet>> read_errant(Operation& operation,
 }  // namespace
 
 Done reset_errant_gtids(Operation& operation, Server& replica) {
-  auto errant = co_await read_errant(operation, replica);
-  if (!errant) {
-    co_return errant.error();
-  }
+  CO_TRY_ASSIGN(auto errant, co_await read_errant(operation, replica));
   if (!operation.replicas_of(replica.key()).empty() || !replica.state.read_only) {
     co_return replica.state.read_only
         ? refusal("{} has replicas, which need its binary logs; move them away first", replica.key())
@@ -68,13 +63,10 @@ Done reset_errant_gtids(Operation& operation, Server& replica) {
     co_return !missing ? missing.error()
                        : refusal("privileges are missing on {}: {}", replica.key(), join(*missing, "; "));
   }
-  const auto kept = replica.state.executed.subtracted(*errant);
+  const auto kept = replica.state.executed.subtracted(errant);
   const auto question = mysql::grants_query();
-  const auto grants = co_await select_rows(replica, question);
-  if (!grants) {
-    co_return grants.error();
-  }
-  if (const auto privilege = mysql::missing_reset_privilege(*grants, kept); !privilege.empty()) {
+  CO_TRY_ASSIGN(const auto grants, co_await select_rows(replica, question));
+  if (const auto privilege = mysql::missing_reset_privilege(grants, kept); !privilege.empty()) {
     co_return refusal("the topology account needs {} on {} to keep its tagged GTIDs", privilege, replica.key());
   }
   changes.insert(changes.begin(), mysql::ResetGtids{kept});
@@ -84,27 +76,24 @@ Done reset_errant_gtids(Operation& operation, Server& replica) {
 
 Done inject_errant_gtids(Operation& operation, Server& replica) {
   constexpr std::uint64_t most_transactions = 10'000;
-  const auto errant = co_await read_errant(operation, replica);
-  if (!errant) {
-    co_return errant.error();
-  }
+  CO_TRY_ASSIGN(const auto errant, co_await read_errant(operation, replica));
   const auto& topology = *operation.topology;
   const auto index = topology.find(replica.key());
   const auto writable = index ? topology.writable_master(topology.cluster_of(topology.node(*index))) : std::nullopt;
-  if (!writable || errant->count() > most_transactions) {
+  if (!writable || errant.count() > most_transactions) {
     co_return writable ? refusal("{} has {} errant transactions, more than {}; rebuild it", replica.key(),
-                                 errant->count(), most_transactions)
+                                 errant.count(), most_transactions)
                        : refusal("the cluster of {} has no writable master", replica.key());
   }
   auto& master = operation.server(topology.node(*writable).key());
-  auto done = co_await master.read();
-  if (!done || master.state.read_only) {
-    co_return done ? refusal("{} is read-only", master.key()) : done;
+  CO_TRY(co_await master.read());
+  if (master.state.read_only) {
+    co_return refusal("{} is read-only", master.key());
   }
   // In parts, so that each ends within the statement timeout although every commit may wait for a disk or a replica.
   constexpr std::uint64_t part = 100;
   Changes changes;
-  for (const auto& [source, intervals] : errant->mysql()->sources()) {
+  for (const auto& [source, intervals] : errant.mysql()->sources()) {
     for (const auto& interval : intervals) {
       for (auto first = interval.first; first <= interval.last; first += part) {
         MysqlGtidSet some;
@@ -113,21 +102,18 @@ Done inject_errant_gtids(Operation& operation, Server& replica) {
       }
     }
   }
-  operation.report.message =
-      format("Have injected {} transactions on cluster master {}", errant->count(), master.key());
-  done = co_await operation.commit(master, std::move(changes));
-  if (done) {
-    const auto read = co_await replica.read();
-    const auto later = co_await read_errant(operation, replica);
-    auto& warnings = operation.report.warnings;
-    warnings.push_back(format("only the GTIDs are repaired: the rows of {} may still differ from those of {}",
-                              replica.key(), master.key()));
-    if (read && later && !errant->contains(*later)) {
-      warnings.push_back(format("{} is still written to: it has got {} meanwhile; turn super_read_only on",
-                                replica.key(), later->subtracted(*errant)));
-    }
+  operation.report.message = format("Have injected {} transactions on cluster master {}", errant.count(), master.key());
+  CO_TRY(co_await operation.commit(master, std::move(changes)));
+  const auto read = co_await replica.read();
+  const auto later = co_await read_errant(operation, replica);
+  auto& warnings = operation.report.warnings;
+  warnings.push_back(format("only the GTIDs are repaired: the rows of {} may still differ from those of {}",
+                            replica.key(), master.key()));
+  if (read && later && !errant.contains(*later)) {
+    warnings.push_back(format("{} is still written to: it has got {} meanwhile; turn super_read_only on", replica.key(),
+                              later->subtracted(errant)));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // Each binary log begins with the set of all earlier ones.
@@ -144,11 +130,8 @@ Done locate_errant_gtids(Operation& operation, Server& replica) {
   for (std::size_t at = 0; at < files->size() && !left.empty(); ++at) {
     auto logged = replica.state.executed;
     if (at + 1 < files->size()) {
-      const auto previous = co_await replica.ask(&ServerControl::read_logged_before, (*files)[at + 1]);
-      if (!previous) {
-        co_return previous.error();
-      }
-      logged = *previous;
+      CO_TRY_ASSIGN(const auto previous, co_await replica.ask(&ServerControl::read_logged_before, (*files)[at + 1]));
+      logged = previous;
     }
     if (auto rest = left.subtracted(logged); rest != left) {
       operation.report.lines.push_back((*files)[at]);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "net/try.hpp"
+
 namespace topology::operations {
 
 namespace {
@@ -114,10 +116,11 @@ boost::asio::awaitable<Result<Events>> find_events_to_move(Operation& operation,
     warnings.push_back(format("{} lacks the events {}", candidate.key(), join(names, ", ")));
     done = operation.refuse(Refusal::events, "{}, so they would no longer run; create them there", warnings.back());
   }
-  if (done && !moved.empty() && !(own->may_skip_binary_log && other->may_skip_binary_log)) {
-    done = co_await check_logged_events(operation, master, moved);
+  CO_TRY(done);
+  if (!moved.empty() && !(own->may_skip_binary_log && other->may_skip_binary_log)) {
+    CO_TRY(co_await check_logged_events(operation, master, moved));
   }
-  co_return done ? Result<Events>(std::move(moved)) : Result<Events>(done.error());
+  co_return moved;
 }
 
 // A server that was loaded from a dump may have events enabled that only its stopped scheduler has kept from running.
@@ -143,18 +146,14 @@ Done start_events(Operation& operation, Server& master, Events events, Scheduler
   }
   const mysql::SetEventScheduler wanted{scheduler == Scheduler::running};
   changes.emplace_back(wanted);
-  auto done = Result<void>();
   if (!catalog->may_skip_binary_log) {
-    done = co_await check_logged_events(operation, master, events);
+    CO_TRY(co_await check_logged_events(operation, master, events));
   }
-  if (done && !wanted.enabled) {
-    done = co_await operation.attempt(master, wanted);
+  if (!wanted.enabled) {
+    CO_TRY(co_await operation.attempt(master, wanted));
   }
-  if (done) {
-    operation.keep(master);
-    done = co_await attempt_each(operation, master, std::move(changes));
-  }
-  co_return done;
+  operation.keep(master);
+  co_return co_await attempt_each(operation, master, std::move(changes));
 }
 
 // Stopping MariaDB's scheduler needs SUPER, so its failure counts only while there is something to run.

@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 
@@ -140,21 +141,15 @@ boost::asio::awaitable<Result<Method>> Mover::choose_method(const Move& move) {
 Done Mover::plan(Move& move, Server* master) {
   auto& replica = *move.replica;
   if (!replica.is_read()) {
-    const auto read = co_await replica.read();
-    if (!read) {
-      co_return read;
-    }
+    CO_TRY(co_await replica.read());
   }
   const auto* from_master = master == nullptr ? nullptr : channel_from(operation_, replica, *master);
   if (master != nullptr && from_master == nullptr) {
     co_return refusal("{} no longer replicates from {}", replica.key(), master->key());
   }
-  const auto channel =
-      from_master != nullptr ? Result<ReplicationChannel>(*from_master) : channel_of(operation_, replica);
-  if (!channel) {
-    co_return channel.error();
-  }
-  move.channel = *channel;
+  CO_TRY_ASSIGN(const auto channel,
+                from_master != nullptr ? Result<ReplicationChannel>(*from_master) : channel_of(operation_, replica));
+  move.channel = channel;
   const auto method = co_await choose_method(move);
   move.method = method ? *method : Method::same_coordinates;
   SourceUse use{.channel = move.channel.name, .by_gtid = move.method == Method::gtid};
@@ -209,44 +204,33 @@ Done Mover::by_position(Move& move) {
   const auto& name = move.channel.name;
   const bool is_sibling = move.method == Method::via_sibling;
   const auto until = is_sibling ? move.sample->applied : move.sample->logged;
-  auto done = Result<void>();
   if (replica.state.channel(name)->exec_coordinates < until) {
     if (!is_started(move.channel.sql_thread)) {
       co_return refusal("{} must apply up to {} before it is moved, and its SQL thread is stopped", replica.key(),
                         until);
     }
     Changes apply{mysql::ApplyUntil{name, until}};
-    done = co_await operation_.apply(replica, std::move(apply));
+    CO_TRY(co_await operation_.apply(replica, std::move(apply)));
     // The applier stops only at the next event, which may not come.
     const std::function<bool(const ServerState&)> has_ended = [&](const ServerState& state) {
       const auto* now = state.channel(name);
       return now == nullptr || now->exec_coordinates >= until || now->last_sql_errno != 0 ||
              (now->read_coordinates < until && now->io_thread != ThreadState::running);
     };
-    if (done) {
-      const auto ended =
-          co_await await_state(operation_, replica, has_ended, catch_up_deadline() + move.channel.sql_delay);
-      done = ended ? done : ended.error();
-    }
-    if (done) {
-      done = co_await replica.read();
-    }
+    const auto ended =
+        co_await await_state(operation_, replica, has_ended, catch_up_deadline() + move.channel.sql_delay);
+    CO_TRY(ended);
+    CO_TRY(co_await replica.read());
   }
-  if (done) {
-    Changes stop{mysql::StopThreads{name}};
-    done = co_await operation_.apply(replica, std::move(stop));
-  }
-  if (!done) {
-    co_return done;
-  }
+  Changes stop{mysql::StopThreads{name}};
+  CO_TRY(co_await operation_.apply(replica, std::move(stop)));
 
   const auto at = replica.state.channel(name)->exec_coordinates;
   if (at != until) {
     co_return refusal("{} stands at {} instead of {}", replica.key(), at, until);
   }
   auto change = source_change(operation_, name, target_, is_sibling ? move.sample->logged : move.sample->applied);
-  done = co_await switch_source(operation_, replica, std::move(change), move.channel);
-  co_return done;
+  co_return co_await switch_source(operation_, replica, std::move(change), move.channel);
 }
 
 Done Mover::by_pseudo_gtid(Move& move) {
@@ -254,20 +238,16 @@ Done Mover::by_pseudo_gtid(Move& move) {
   auto& replica = *move.replica;
   const auto& name = move.channel.name;
   const auto& settings = operation_.options.pseudo_gtid;
-  auto done = Result<void>();
   if (move.channel.io_thread != ThreadState::running && is_started(move.channel.sql_thread) &&
       move.channel.sql_delay == 0s) {
-    done = co_await drain_relay_log(operation_, replica, name);
+    CO_TRY(co_await drain_relay_log(operation_, replica, name));
   }
-  if (done) {
-    Changes stop{mysql::StopThreads{name}};
-    done = co_await operation_.apply(replica, std::move(stop));
-  }
+  Changes stop{mysql::StopThreads{name}};
+  CO_TRY(co_await operation_.apply(replica, std::move(stop)));
   const auto logged = co_await replica.ask(&mysql::ServerControl::read_log_position);
+  CO_TRY(logged);
   auto turn = co_await replica.take_turn();
-  if (!done || !logged || !turn) {
-    co_return !done ? done.error() : !logged ? logged.error() : turn.error();
-  }
+  CO_TRY(turn);
   const bool logs_updates = replica.state.log_bin && replica.state.log_replica_updates;
   recovery::LogEnd end{logs_updates ? *logged : replica.state.channel(name)->relay_coordinates, name,
                        replica.state.server_id};
@@ -285,8 +265,7 @@ Done Mover::by_pseudo_gtid(Move& move) {
     target_turn->reset();
     if (match) {
       auto change = source_change(operation_, name, target_, *match);
-      done = co_await switch_source(operation_, replica, std::move(change), move.channel);
-      co_return done;
+      co_return co_await switch_source(operation_, replica, std::move(change), move.channel);
     }
     const bool may_catch_up = std::ranges::any_of(target_.state.channels, &ReplicationChannel::is_replicating);
     if (match.error().code != Errc::timeout || !may_catch_up || Clock::now() >= deadline ||
@@ -336,22 +315,14 @@ Done Mover::run(std::vector<Server*> replicas, Server* master) {
   std::vector<Server*> unread;
   std::ranges::copy_if(replicas, std::back_inserter(unread), [](const Server* each) { return !each->is_read(); });
   co_await operation_.read_all(unread);
-  const auto read = co_await target_.read();
-  if (!read) {
-    co_return read;
-  }
+  CO_TRY(co_await target_.read());
 
   for (auto* replica : replicas) {
-    if (const auto allowed = check_cycle(*replica); !allowed) {
-      co_return allowed;
-    }
+    CO_TRY(check_cycle(*replica));
     auto& move = moves_.emplace_back(Move{replica});
     move.outcome = co_await plan(move, master);
   }
-  const auto accepted = co_await check_logins();
-  if (!accepted) {
-    co_return accepted;
-  }
+  CO_TRY(co_await check_logins());
   co_await sample_for(Method::via_sibling);
   co_await sample_for(Method::via_master);
   std::vector<Task> workers;
@@ -416,13 +387,12 @@ Done check_move(Operation& operation, Server& replica, Server& target, SourceUse
   if (done && channel_from(operation, replica, target) == nullptr) {
     done = co_await check_departure(operation, replica, use.channel);
   }
-  co_return done ? done : explained(done.error(), "{} cannot be moved below {}", replica.key(), target.key());
+  co_return explained(done, "{} cannot be moved below {}", replica.key(), target.key());
 }
 
 Done move_below(Operation& operation, std::vector<Server*> replicas, Server& target, Server* master) {
   Mover mover(operation, target);
-  const auto done = co_await mover.run(std::move(replicas), master);
-  co_return done;
+  co_return co_await mover.run(std::move(replicas), master);
 }
 
 }  // namespace topology::operations

@@ -3,6 +3,7 @@
 
 #include "core/outside_channels.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 
@@ -25,14 +26,11 @@ void copy_settings(const ReplicationChannel& channel, OutsideSource& source) {
 }
 
 Done read_settings(Operation& operation, Server& master, ReplicationChannel channel, OutsideSource& source) {
-  const auto options = co_await master.ask(&mysql::ServerControl::read_channel_options, channel.name);
-  if (!options) {
-    co_return options.error();
-  }
-  source.options = options->is_complete ? *options : source.options;
+  CO_TRY_ASSIGN(const auto options, co_await master.ask(&mysql::ServerControl::read_channel_options, channel.name));
+  source.options = options.is_complete ? options : source.options;
   source.filters_process = master.state.started;
   copy_settings(channel, source);
-  co_return options->is_complete
+  co_return options.is_complete
       ? Result<void>()
       : operation.refuse(
             Refusal::privileges,
@@ -43,11 +41,11 @@ Done read_settings(Operation& operation, Server& master, ReplicationChannel chan
 }
 
 Done store_declaration(Operation& operation, const Server& master, std::optional<OutsideSource> source) {
-  auto done = co_await operation.check_lease();
-  if (done && !master.connect_options().model) {
-    done = co_await operation.terms().declare(master.key(), std::move(source));
+  CO_TRY(co_await operation.check_lease());
+  if (!master.connect_options().model) {
+    CO_TRY(co_await operation.terms().declare(master.key(), std::move(source)));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Changes outside_channel_changes(const ServerState& master, const OutsideSource& source, mysql::Credentials account,
@@ -76,20 +74,19 @@ Changes outside_channel_changes(const ServerState& master, const OutsideSource& 
 }
 
 Done create_outside_channel(Operation& operation, Server& master, OutsideSource source) {
-  auto done = Result<void>();
   const auto* const present = outside_channel(master.state, source.server, operation.options);
   const auto present_name = present == nullptr ? std::string(outside_channel_name) : present->name;
   const auto channels = master.state.outside_channels;
   for (const auto& channel : channels) {
-    if (done && (channel.name == present_name || channel.name == outside_channel_name)) {
-      done = co_await remove_outside_channel(operation, master, channel);
+    if (channel.name == present_name || channel.name == outside_channel_name) {
+      CO_TRY(co_await remove_outside_channel(operation, master, channel));
     }
   }
   const auto changes = outside_channel_changes(master.state, source, *account_for(source.server, operation.options));
-  for (std::size_t at = 0; done && at < changes.size(); ++at) {
-    done = co_await operation.attempt(master, changes[at]);
+  for (std::size_t at = 0; at < changes.size(); ++at) {
+    CO_TRY(co_await operation.attempt(master, changes[at]));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done await_source(Operation& operation, Server& master, InstanceKey source) {
@@ -137,24 +134,18 @@ Done stop_outside_channel(Operation& operation, Server& server, ReplicationChann
     mysql::Change start = ChangeOutsideChannel{mysql::StartThreads{channel.name, mysql::ReplicationThreads::receiver}};
     [[maybe_unused]] const auto started = co_await operation.attempt(server, std::move(start));
   }
-  if (done) {
-    mysql::Change stop_both = ChangeOutsideChannel{mysql::StopThreads{channel.name}};
-    done = co_await operation.attempt(server, std::move(stop_both));
-  }
-  co_return done;
+  CO_TRY(done);
+  mysql::Change stop_both = ChangeOutsideChannel{mysql::StopThreads{channel.name}};
+  co_return co_await operation.attempt(server, std::move(stop_both));
 }
 
 // The next channel fetches again what a delay holds back.
 Done remove_outside_channel(Operation& operation, Server& server, ReplicationChannel channel) {
-  auto done = Result<void>();
   if (channel.sql_delay.count() == 0) {
-    done = co_await stop_outside_channel(operation, server, channel);
+    CO_TRY(co_await stop_outside_channel(operation, server, channel));
   }
-  if (done) {
-    mysql::Change removal = ChangeOutsideChannel{mysql::ForgetSource{channel.name}};
-    done = co_await operation.attempt(server, std::move(removal));
-  }
-  co_return done;
+  mysql::Change removal = ChangeOutsideChannel{mysql::ForgetSource{channel.name}};
+  co_return co_await operation.attempt(server, std::move(removal));
 }
 
 }  // namespace topology::operations

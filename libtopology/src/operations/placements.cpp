@@ -1,5 +1,6 @@
 // The operations that rearrange a tree: which replicas go where.
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
@@ -46,23 +47,16 @@ Done move_alone(Operation& operation, Server& replica, Server& target) {
     co_return refusal("{} cannot be moved below itself", replica.key());
   }
   std::vector<Server*> one(1, &replica);
-  const auto done = co_await move_below(operation, std::move(one), target);
-  co_return done;
+  co_return co_await move_below(operation, std::move(one), target);
 }
 
 // The second of two moves is checked before the first is made.
 Done check_later_move(Operation& operation, Server& replica, Server& target) {
-  const auto channel = channel_of(operation, replica);
-  if (!channel) {
-    co_return channel.error();
-  }
-  SourceUse use{.channel = channel->name, .by_gtid = channel->uses_gtid()};
-  auto done = co_await check_move(operation, replica, target, std::move(use));
-  if (done) {
-    mysql::Change stop = mysql::StopThreads{channel->name, mysql::ReplicationThreads::applier};
-    done = co_await guard(operation, replica, std::move(stop));
-  }
-  co_return done;
+  CO_TRY_ASSIGN(const auto channel, channel_of(operation, replica));
+  SourceUse use{.channel = channel.name, .by_gtid = channel.uses_gtid()};
+  CO_TRY(co_await check_move(operation, replica, target, std::move(use)));
+  mysql::Change stop = mysql::StopThreads{channel.name, mysql::ReplicationThreads::applier};
+  co_return co_await guard(operation, replica, std::move(stop));
 }
 
 // A partner that takes no writes can be replaced. The master first applies what it has received from there.
@@ -77,15 +71,11 @@ Done leave_co_master(Operation& operation, Server& master, ReplicationChannel ow
     co_return refusal("its co-master {} {} writable; use set-read-only there first", partner.key(),
                       read ? "is" : "may be");
   }
-  auto done = Result<void>();
   if (is_started(own.sql_thread)) {
-    done = co_await drain_relay_log(operation, master, own.name);
+    CO_TRY(co_await drain_relay_log(operation, master, own.name));
   }
-  if (done) {
-    Changes stop{mysql::StopThreads{own.name}};
-    done = co_await operation.apply(master, std::move(stop));
-  }
-  co_return done;
+  Changes stop{mysql::StopThreads{own.name}};
+  co_return co_await operation.apply(master, std::move(stop));
 }
 
 Done prepare_co_master(Operation& operation, Server& master, Server& replica, ReplicationChannel channel) {
@@ -94,18 +84,16 @@ Done prepare_co_master(Operation& operation, Server& master, Server& replica, Re
                                                     : "that one is writable; use set-read-only first");
   }
   SourceUse use{.channel = channel.name, .by_gtid = channel.uses_gtid()};
-  auto done = co_await check_source(operation, master, replica, std::move(use));
-  if (const auto maintenance = operation.options.maintenance(master.key()); done && !maintenance.empty()) {
-    done = operation.refuse(Refusal::maintenance, "it is in maintenance by {}", maintenance);
+  CO_TRY(co_await check_source(operation, master, replica, std::move(use)));
+  if (const auto maintenance = operation.options.maintenance(master.key()); !maintenance.empty()) {
+    CO_TRY(operation.refuse(Refusal::maintenance, "it is in maintenance by {}", maintenance));
   }
-  if (done) {
-    done = co_await check_login(operation, channel, replica);
-  }
+  CO_TRY(co_await check_login(operation, channel, replica));
   if (const auto* own = master.state.channel(channel.name);
-      done && own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
-    done = co_await leave_co_master(operation, master, *own);
+      own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
+    co_return co_await leave_co_master(operation, master, *own);
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // The master is read if it answers.
@@ -126,8 +114,7 @@ Done move_one(Operation& operation, Server& replica) {
     co_return target.error();
   }
   operation.report.successor = (*target)->key();
-  const auto done = co_await move_alone(operation, replica, **target);
-  co_return done;
+  co_return co_await move_alone(operation, replica, **target);
 }
 
 Done move_replicas(Operation& operation, Server& master) {
@@ -142,8 +129,7 @@ Done move_up(Operation& operation, Server& replica) {
   if (!target) {
     co_return target.error();
   }
-  const auto done = co_await move_alone(operation, replica, **target);
-  co_return done;
+  co_return co_await move_alone(operation, replica, **target);
 }
 
 Done move_up_replicas(Operation& operation, Server& master) {
@@ -152,8 +138,7 @@ Done move_up_replicas(Operation& operation, Server& master) {
     co_return target.error();
   }
   operation.report.successor = (*target)->key();
-  const auto done = co_await move_below(operation, selected_replicas(operation, master), **target, &master);
-  co_return done;
+  co_return co_await move_below(operation, selected_replicas(operation, master), **target, &master);
 }
 
 Done regroup(Operation& operation, Server& master) {
@@ -163,12 +148,9 @@ Done regroup(Operation& operation, Server& master) {
   if (master.is_read()) {  // after its replicas, so that none seems to have more
     [[maybe_unused]] const auto read = co_await master.read();
   }
-  const auto candidates = eligible_candidates(operation, replicas, master, SourceRole::as_it_is);
-  if (!candidates) {
-    co_return candidates.error();
-  }
+  CO_TRY_ASSIGN(const auto candidates, eligible_candidates(operation, replicas, master, SourceRole::as_it_is));
   auto done = Result<void>();
-  for (auto* candidate : best_first(operation, *candidates, replicas, master, SourceRole::as_it_is)) {
+  for (auto* candidate : best_first(operation, candidates, replicas, master, SourceRole::as_it_is)) {
     report.successor = candidate->key();
     if (operation.row->kind == Kind::regroup) {
       done = co_await move_below(operation, replicas, *candidate, &master);
@@ -192,8 +174,7 @@ Done take_siblings(Operation& operation, Server& replica) {
   if (!master) {
     co_return master.error();
   }
-  const auto done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
-  co_return done;
+  co_return co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
 }
 
 Done make_local_master(Operation& operation, Server& replica) {
@@ -202,14 +183,9 @@ Done make_local_master(Operation& operation, Server& replica) {
   if (!target) {
     co_return target.error();
   }
-  auto done = co_await check_later_move(operation, replica, **target);
-  if (done) {
-    done = co_await move_below(operation, selected_replicas(operation, **master), replica, *master);
-  }
-  if (done) {
-    done = co_await move_alone(operation, replica, **target);
-  }
-  co_return done;
+  CO_TRY(co_await check_later_move(operation, replica, **target));
+  CO_TRY(co_await move_below(operation, selected_replicas(operation, **master), replica, *master));
+  co_return co_await move_alone(operation, replica, **target);
 }
 
 Done take_master(Operation& operation, Server& replica) {
@@ -227,67 +203,43 @@ Done take_master(Operation& operation, Server& replica) {
                       (*master)->key());
   }
   (*master)->is_departing = replica.state.semi_sync.replica_enabled;  // the replica acknowledges in its place
-  auto done = co_await check_later_move(operation, **master, replica);
-  if (done) {
-    done = co_await move_alone(operation, replica, **target);
+  CO_TRY(co_await check_later_move(operation, **master, replica));
+  CO_TRY(co_await move_alone(operation, replica, **target));
+  const auto moved = co_await move_alone(operation, **master, replica);
+  CO_TRY(explained(moved, "{} was moved below {} and stays there", replica.key(), (*target)->key()));
+  operation.report.successor = replica.key();
+  const auto begun = Clock::now();
+  if (const auto ran = co_await operation.run_hooks(HookMoment::post_take_master); !ran) {
+    operation.failed(recovery::Step::post_hooks, begun, {}, ran.error());
   }
-  if (done) {
-    done = co_await move_alone(operation, **master, replica);
-    done =
-        done ? done : explained(done.error(), "{} was moved below {} and stays there", replica.key(), (*target)->key());
-  }
-  if (done) {
-    operation.report.successor = replica.key();
-    const auto begun = Clock::now();
-    const auto ran = co_await operation.run_hooks(HookMoment::post_take_master);
-    if (!ran) {
-      operation.failed(recovery::Step::post_hooks, begun, {}, ran.error());
-    }
-  }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done make_co_master(Operation& operation, Server& replica) {
-  const auto channel = channel_of(operation, replica);
-  if (!channel) {
-    co_return channel.error();
-  }
-  auto& master = operation.source_of(*channel);
-  auto done = co_await master.read();
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY_ASSIGN(const auto channel, channel_of(operation, replica));
+  auto& master = operation.source_of(channel);
+  CO_TRY(co_await master.read());
   if (const auto* own = channel_from(operation, master, replica);
       own != nullptr && (is_started(own->io_thread) || is_started(own->sql_thread))) {
     co_return refusal("instance {} is already co master of {}", replica.key(), master.key());
   }
-  done = co_await prepare_co_master(operation, master, replica, *channel);
+  auto done = co_await prepare_co_master(operation, master, replica, channel);
   if (!done) {
     co_return explained(done.error(), "{} cannot become a replica of {}", master.key(), replica.key());
   }
-  const auto logged = co_await replica.ask(&mysql::ServerControl::read_log_position);
-  if (!logged) {
-    co_return logged.error();
-  }
-  auto change = source_change(operation, channel->name, replica, channel->uses_gtid() ? BinlogCoordinates() : *logged);
-  change.positioning = channel->uses_gtid() ? mysql::Positioning::former_primary : change.positioning;
-  done = co_await find_account(operation, master, replica, &replica, change);
-  if (done) {
-    Changes attach{std::move(change)};
-    done = co_await operation.apply(master, std::move(attach));
-  }
+  CO_TRY_ASSIGN(const auto logged, co_await replica.ask(&mysql::ServerControl::read_log_position));
+  auto change = source_change(operation, channel.name, replica, channel.uses_gtid() ? BinlogCoordinates() : logged);
+  change.positioning = channel.uses_gtid() ? mysql::Positioning::former_primary : change.positioning;
+  CO_TRY(co_await find_account(operation, master, replica, &replica, change));
+  Changes attach{std::move(change)};
+  CO_TRY(co_await operation.apply(master, std::move(attach)));
   // On MariaDB the master now stands at its own latest transaction, which its new source must have.
-  if (done && channel->uses_gtid()) {
-    done = co_await wait_until_able_to_serve(operation, replica, master.state.executed);
+  if (channel.uses_gtid()) {
+    CO_TRY(co_await wait_until_able_to_serve(operation, replica, master.state.executed));
   }
-  if (done) {
-    Changes start{mysql::StartThreads{channel->name}};
-    done = co_await operation.apply(master, std::move(start));
-  }
-  if (done) {
-    done = co_await verify_receiving(operation, master, channel->name);
-  }
-  co_return done;
+  Changes start{mysql::StartThreads{channel.name}};
+  CO_TRY(co_await operation.apply(master, std::move(start)));
+  co_return co_await verify_receiving(operation, master, channel.name);
 }
 
 }  // namespace topology::operations

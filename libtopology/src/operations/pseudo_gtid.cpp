@@ -10,6 +10,7 @@
 
 #include "core/message_text.hpp"
 #include "engine/log_scan.hpp"
+#include "net/try.hpp"
 #include "topology/mysql/server_control.hpp"
 
 namespace topology::recovery {
@@ -95,12 +96,9 @@ boost::asio::awaitable<Result<void>> check_commit_order(ServerControl& target, s
 }  // namespace
 
 boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, LogEnd end, const PseudoGtid& settings) {
-  const auto files = co_await logs_up_to(server, end.coordinates, settings);
-  if (!files) {
-    co_return files.error();
-  }
+  CO_TRY_ASSIGN(const auto files, co_await logs_up_to(server, end.coordinates, settings));
   std::vector<std::size_t> later;  // of the files that have no marker
-  for (auto file = files->rbegin(); file != files->rend(); ++file) {
+  for (auto file = files.rbegin(); file != files.rend(); ++file) {
     Marker marker;
     EventDigests digests(settings);
     const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
@@ -116,10 +114,7 @@ boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, L
       return true;
     };
     const mysql::LogRange range{{*file, 0, end.coordinates.type}, end.channel};
-    const auto read = co_await scan_log(server, range, settings, visit);
-    if (!read) {
-      co_return read.error();
-    }
+    CO_TRY(co_await scan_log(server, range, settings, visit));
     marker.following.insert(marker.following.end(), later.begin(), later.end());
     if (!marker.coordinates.empty()) {
       co_return marker;
@@ -133,38 +128,29 @@ boost::asio::awaitable<Result<Marker>> find_last_marker(ServerControl& server, L
 boost::asio::awaitable<Result<BinlogCoordinates>> match_marker(ServerControl& target, const Marker& marker,
                                                                const PseudoGtid& settings) {
   const BinlogCoordinates no_end;
-  const auto files = co_await logs_up_to(target, no_end, settings);
-  if (!files) {
-    co_return files.error();
-  }
+  CO_TRY_ASSIGN(const auto files, co_await logs_up_to(target, no_end, settings));
   const std::string_view text = std::string_view(marker.text).substr(0, marker.text.find(" /* xid="));
   EventDigests digests(settings);
   BinlogCoordinates reached;  // empty until the marker is found
   std::size_t matched = 0;
   std::uint32_t writer = 0;  // of the marker
   bool differs = false;
-  auto at = std::ssize(*files) - 1;
+  auto at = std::ssize(files) - 1;
   const std::function<bool(const LogEvent&)> visit = [&](const LogEvent& event) {
     const auto digest = digests.next(event);
     if (reached.empty() ? event.info.starts_with(text) : digest && event.server_id != marker.own_server_id) {
       writer = reached.empty() ? event.server_id : writer;
       differs = !reached.empty() && *digest != marker.following[matched++];
-      reached = {(*files)[static_cast<std::size_t>(at)], differs ? event.position : event.end};
+      reached = {(files)[static_cast<std::size_t>(at)], differs ? event.position : event.end};
     }
     return reached.empty() || (!differs && matched < marker.following.size());
   };
   // Backwards to the file with the marker, then forwards.
-  for (; at >= 0 && at < std::ssize(*files); at += reached.empty() ? -1 : 1) {
-    const mysql::LogRange range{{(*files)[static_cast<std::size_t>(at)]}, ""};
-    const auto read = co_await scan_log(target, range, settings, visit);
-    if (!read) {
-      co_return read.error();
-    }
+  for (; at >= 0 && at < std::ssize(files); at += reached.empty() ? -1 : 1) {
+    const mysql::LogRange range{{(files)[static_cast<std::size_t>(at)]}, ""};
+    CO_TRY(co_await scan_log(target, range, settings, visit));
     if (!reached.empty()) {
-      const auto is_ordered = co_await check_commit_order(target, writer, settings);
-      if (!is_ordered) {
-        co_return is_ordered.error();
-      }
+      CO_TRY(co_await check_commit_order(target, writer, settings));
     }
     if (differs) {
       co_return make_error(Errc::unsupported,

@@ -1,6 +1,7 @@
 // The operations that only read.
 #include "control/control_statements.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 
@@ -25,11 +26,8 @@ boost::asio::awaitable<Result<recovery::LogEnd>> end_of_log(Operation& operation
     co_return in_relay_log ? channel.error() : logged.error();
   }
   const auto latest = in_relay_log ? channel->relay_coordinates : *logged;
-  const auto end = kind == Kind::correlate ? given_coordinates(operation, latest) : latest;
-  if (!end) {
-    co_return end.error();
-  }
-  co_return recovery::LogEnd{*end, channel ? channel->name : "", channel ? server.state.server_id : 0};
+  CO_TRY_ASSIGN(const auto end, kind == Kind::correlate ? given_coordinates(operation, latest) : latest);
+  co_return recovery::LogEnd{end, channel ? channel->name : "", channel ? server.state.server_id : 0};
 }
 
 }  // namespace
@@ -56,29 +54,23 @@ Done can_replicate(Operation& operation, Server& replica) {
 
 Done wait_for_position(Operation& operation, Server& replica) {
   const auto channel = channel_of(operation, replica);
-  const auto position = channel ? given_coordinates(operation, channel->read_coordinates) : channel.error();
-  if (!position) {
-    co_return position.error();
-  }
-  Target target(channel->name, *position);
+  CO_TRY_ASSIGN(const auto position,
+                channel ? given_coordinates(operation, channel->read_coordinates) : channel.error());
+  Target target(channel->name, position);
   const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-  const auto done = co_await wait_until_applied(operation, replica, std::move(target), deadline);
-  co_return done;
+  co_return co_await wait_until_applied(operation, replica, std::move(target), deadline);
 }
 
 // A replica that has applied the same coordinates before and after its own were read has logged nothing in between.
 Done find_equivalents(Operation& operation, Server& master) {
-  const auto wanted = given_coordinates(operation, {});
-  if (!wanted) {
-    co_return wanted.error();
-  }
+  CO_TRY_ASSIGN(const auto wanted, given_coordinates(operation, {}));
   const auto replicas = operation.replicas_of(master.key());
   co_await operation.read_all(replicas);
   for (auto* replica : replicas) {
     const auto is_there = [&] {
       const auto* channel = channel_from(operation, *replica, master);
       return replica->is_read() && replica->state.log_replica_updates && channel != nullptr &&
-             channel->exec_coordinates == *wanted && channel->read_coordinates == *wanted;
+             channel->exec_coordinates == wanted && channel->read_coordinates == wanted;
     };
     if (!is_there()) {
       continue;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/error_numbers.hpp"
+#include "net/try.hpp"
 #include "operations/functions.hpp"
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
@@ -335,13 +336,10 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
 }
 
 Result<JournalSummary> summarize(std::string_view journal) {
-  auto loaded = decode_journal(journal);
-  if (!loaded) {
-    return loaded.error();
-  }
-  JournalSummary summary{std::move(loaded->request), {}};
-  summary.successor = loaded->takeover ? std::optional(loaded->takeover->candidate) : std::nullopt;
-  std::ranges::transform(loaded->servers, std::back_inserter(summary.servers), &JournaledServer::key);
+  TRY_ASSIGN(auto loaded, decode_journal(journal));
+  JournalSummary summary{std::move(loaded.request), {}};
+  summary.successor = loaded.takeover ? std::optional(loaded.takeover->candidate) : std::nullopt;
+  std::ranges::transform(loaded.servers, std::back_inserter(summary.servers), &JournaledServer::key);
   return summary;
 }
 

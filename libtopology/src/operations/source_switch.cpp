@@ -1,5 +1,6 @@
 // Points one replica at a source whose position is known.
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/moves.hpp"
 
 namespace topology::operations {
@@ -11,21 +12,20 @@ namespace {
 // A replica whose receiver is stopped serves stale reads and acknowledges nothing, so the target comes close first.
 Done await_target(Operation& operation, Server& replica, std::string channel, Server& target) {
   const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-  auto done = Result<void>();
-  for (bool is_far = true; done && is_far && Clock::now() < deadline;) {
+  for (bool is_far = true; is_far && Clock::now() < deadline;) {
     const auto begun = Clock::now();
     const auto* const now = replica.state.channel(channel);
     const auto retrieved =
         TransactionSet::parse(replica.state.version.flavour, now == nullptr ? "" : now->retrieved_gtid_set);
     if (retrieved && !transactions_of(target).contains(*retrieved)) {
-      done = co_await wait_until_able_to_serve(operation, target, *retrieved);
+      CO_TRY(co_await wait_until_able_to_serve(operation, target, *retrieved));
     }
     is_far = Clock::now() - begun > std::chrono::milliseconds(500) + target.network_time(Exchange::login);
-    if (done && is_far) {
-      done = co_await replica.read();
+    if (is_far) {
+      CO_TRY(co_await replica.read());
     }
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -53,21 +53,20 @@ Done switch_source(Operation& operation, Server& replica, mysql::SourceChange ch
   } else if (receives) {
     changes.emplace_back(mysql::StartThreads{before.name, ReplicationThreads::receiver});
   }
-  auto done = co_await operation.apply(replica, std::move(changes));
-  if (done && is_verified) {
-    done = co_await verify_receiving(operation, replica, before.name);
+  CO_TRY(co_await operation.apply(replica, std::move(changes)));
+  if (is_verified) {
+    CO_TRY(co_await verify_receiving(operation, replica, before.name));
   }
-  if (done && !can_return && is_started(before.sql_thread)) {
+  if (!can_return && is_started(before.sql_thread)) {
     auto start = mysql::start_as_before(before);
-    done = co_await operation.commit(replica, std::move(start));
+    CO_TRY(co_await operation.commit(replica, std::move(start)));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // A MariaDB source turns a replica away that is ahead of it. In a switchover, or below an unreachable master, the
 // replica may alone have acknowledged transactions, and a failover compares only the master's direct replicas.
 Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel channel, Server& target) {
-  auto done = Result<void>();
   const auto flavour = replica.state.version.flavour;
   Changes stop{mysql::StopThreads{channel.name, ReplicationThreads::receiver}};
   auto& source = operation.source_of(channel);
@@ -82,26 +81,21 @@ Done move_by_gtid(Operation& operation, Server& replica, ReplicationChannel chan
   }
   if (needs_target) {
     if (operation.row->kind == Kind::takeover) {
-      done = co_await await_target(operation, replica, channel.name, target);
+      CO_TRY(co_await await_target(operation, replica, channel.name, target));
     } else {
-      done = co_await check_stoppable(operation, replica, channel, Stop::change_of_source);
+      CO_TRY(co_await check_stoppable(operation, replica, channel, Stop::change_of_source));
     }
-    if (done) {
-      done = co_await operation.apply(replica, std::move(stop));
-    }
+    CO_TRY(co_await operation.apply(replica, std::move(stop)));
     const auto* now = replica.state.channel(channel.name);
     auto retrieved = TransactionSet::parse(flavour, now == nullptr ? "" : now->retrieved_gtid_set);
-    if (done && retrieved && !transactions_of(target).contains(*retrieved)) {
-      done = co_await wait_until_able_to_serve(operation, target, *retrieved);
+    if (retrieved && !transactions_of(target).contains(*retrieved)) {
+      CO_TRY(co_await wait_until_able_to_serve(operation, target, *retrieved));
     }
   } else if (replica.state.semi_sync.replica_status && !operation.takeover) {
-    done = co_await operation.apply(replica, std::move(stop));  // reads back all that it has acknowledged
+    CO_TRY(co_await operation.apply(replica, std::move(stop)));  // reads back all that it has acknowledged
   }
-  if (done) {
-    auto change = source_change(operation, channel.name, target);
-    done = co_await switch_source(operation, replica, std::move(change), std::move(channel));
-  }
-  co_return done;
+  auto change = source_change(operation, channel.name, target);
+  co_return co_await switch_source(operation, replica, std::move(change), std::move(channel));
 }
 
 }  // namespace topology::operations

@@ -6,6 +6,7 @@
 #include "engine/reopening.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -62,13 +63,14 @@ Done start_threads(Operation& operation, Server& replica, ReplicationChannel cha
                         "a crash may have damaged the relay log of {}; restart it with relay_log_recovery=ON",
                         replica.key());
   }
-  if (done && !channel.source.is_detached()) {
-    done = co_await verify_receiving(operation, replica, channel.name);
+  CO_TRY(done);
+  if (!channel.source.is_detached()) {
+    CO_TRY(co_await verify_receiving(operation, replica, channel.name));
   }
-  if (done && !channel.source.is_detached()) {
+  if (!channel.source.is_detached()) {
     co_await release_source(operation, replica, operation.source_of(channel));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done stop_threads(Operation& operation, Server& replica, std::string channel) {
@@ -81,9 +83,7 @@ Done stop_for_restart(Operation& operation, Server& replica, ReplicationChannel 
   auto& source = operation.source_of(channel);
   if (channel.uses_mariadb_gtid() && is_started(channel.sql_thread) && channel.sql_delay.count() == 0 &&
       !source.is_read() && !co_await source.read()) {
-    if (const auto drained = co_await drain_relay_log(operation, replica, channel.name); !drained) {
-      co_return drained;
-    }
+    CO_TRY(co_await drain_relay_log(operation, replica, channel.name));
   }
   co_return co_await stop_threads(operation, replica, channel.name);
 }
@@ -98,8 +98,7 @@ Done read_new_account(Operation& operation, Server& replica, const ReplicationCh
     co_return done;
   }
   auto& source = operation.source_of(channel);
-  const auto read = co_await source.read();
-  if (read) {
+  if (co_await source.read()) {
     const auto login = login_of(change);
     done = co_await try_account(operation, source, login);
   }
@@ -117,7 +116,6 @@ Done set_source_again(Operation& operation, Server& replica, ReplicationChannel 
   auto& source = operation.server(operation.options.resolve(channel.source.reattached()));
   auto change = source_change(operation, channel.name, source);
   change.source = channel.source;
-  auto done = Result<void>();
   if (kind == Kind::detach) {
     if (channel.source.is_detached() == is_on(operation)) {
       co_return refusal("{} is {} detached", replica.key(), is_on(operation) ? "already" : "not");
@@ -127,27 +125,22 @@ Done set_source_again(Operation& operation, Server& replica, ReplicationChannel 
     channel.io_thread = is_on(operation) ? channel.io_thread : ThreadState::running;
     channel.sql_thread = is_on(operation) ? channel.sql_thread : ThreadState::running;
   } else if (kind == Kind::credentials) {
-    done = co_await read_new_account(operation, replica, channel, change);
+    CO_TRY(co_await read_new_account(operation, replica, channel, change));
   } else if (by_gtid == channel.uses_gtid()) {
-    co_return done;
+    co_return Result<void>();
   } else if (by_gtid && !can_use_gtid(replica)) {
     co_return refusal("gtid_mode is not ON on {}", replica.key());
   } else if (is_started(channel.sql_thread) && channel.sql_delay.count() == 0) {
     // Until the relay log is applied, MariaDB's GTID position and its coordinates differ.
-    done = co_await drain_relay_log(operation, replica, channel.name);
+    CO_TRY(co_await drain_relay_log(operation, replica, channel.name));
   }
-  if (done) {
-    done = co_await (kind == Kind::credentials ? stop_for_restart(operation, replica, channel)
-                                               : stop_threads(operation, replica, channel.name));
-  }
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(co_await (kind == Kind::credentials ? stop_for_restart(operation, replica, channel)
+                                             : stop_threads(operation, replica, channel.name)));
   if (!by_gtid) {
     change.positioning = mysql::Positioning::coordinates;
     change.coordinates = replica.state.channel(channel.name)->exec_coordinates;
   }
-  done = co_await switch_source(operation, replica, std::move(change), std::move(channel));
+  auto done = co_await switch_source(operation, replica, std::move(change), std::move(channel));
   if (!done && kind == Kind::credentials && done.error().code == Errc::query_failed && done.error().number == 0) {
     [[maybe_unused]] const auto restarted = co_await operation.settle(replica);
     operation.keep(replica);
@@ -189,57 +182,41 @@ Done record_skip(Operation& operation, Server& replica, std::uint32_t error) {
 }
 
 Done set_delay(Operation& operation, Server& replica, ReplicationChannel channel) {
-  const auto seconds = number_of(operation, "the delay", (std::uint64_t{1} << 31U) - 1);
-  if (!seconds) {
-    co_return seconds.error();
-  }
-  if (channel.sql_delay == std::chrono::seconds(*seconds)) {
+  CO_TRY_ASSIGN(const auto seconds, number_of(operation, "the delay", (std::uint64_t{1} << 31U) - 1));
+  if (channel.sql_delay == std::chrono::seconds(seconds)) {
     co_return Result<void>();
   }
   if (replica.state.version.is_mariadb()) {
-    const auto accepted = co_await check_login(operation, channel, operation.source_of(channel));
-    if (!accepted) {
-      co_return accepted;
-    }
+    CO_TRY(co_await check_login(operation, channel, operation.source_of(channel)));
   }
   // MySQL keeps the relay log while the receiver runs (MySQL Reference Manual, "CHANGE REPLICATION SOURCE TO
   // Statement").
-  auto done = co_await (replica.state.version.is_mariadb()
-                            ? stop_for_restart(operation, replica, channel)
-                            : operation.apply(replica, {StopThreads{channel.name, ReplicationThreads::applier}}));
+  CO_TRY(co_await (replica.state.version.is_mariadb()
+                       ? stop_for_restart(operation, replica, channel)
+                       : operation.apply(replica, {StopThreads{channel.name, ReplicationThreads::applier}})));
   auto changes = mysql::start_as_before(channel);
-  changes.insert(changes.begin(), mysql::SetDelay{channel.name, std::chrono::seconds(*seconds)});
-  if (done) {
-    done = co_await operation.apply(replica, std::move(changes));
+  changes.insert(changes.begin(), mysql::SetDelay{channel.name, std::chrono::seconds(seconds)});
+  CO_TRY(co_await operation.apply(replica, std::move(changes)));
+  if (channel.is_replicating() && replica.state.version.is_mariadb()) {
+    CO_TRY(co_await verify_receiving(operation, replica, channel.name));
   }
-  if (done && channel.is_replicating() && replica.state.version.is_mariadb()) {
-    done = co_await verify_receiving(operation, replica, channel.name);
-  }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done check_reopening(Operation& operation, Server& master, const std::vector<Server*>& replicas,
                      const recovery::ReadOnlyMaster& known) {
-  auto done = co_await await_restarted_replicas(operation, master, replicas, known.holders);
-  if (!done) {
-    co_return done;
-  }
-  const auto facts = co_await assess_reopening(operation, master, replicas, known);
-  if (!facts) {
-    co_return facts.error();
-  }
-  co_return enforce(safety::may_take_writes(*facts, safety::Occasion::reopening), operation.request.overrides());
+  CO_TRY(co_await await_restarted_replicas(operation, master, replicas, known.holders));
+  CO_TRY_ASSIGN(const auto facts, co_await assess_reopening(operation, master, replicas, known));
+  co_return enforce(safety::may_take_writes(facts, safety::Occasion::reopening), operation.request.overrides());
 }
 
 // A master passes the same checks as in a recovery, and gets a write term. A server that takes writes beside a writable
 // master, or as a replica, gets none.
 Done prepare_reopening(Operation& operation, Server& server) {
-  auto done = check_not_standby(operation, server);
-  if (done) {
-    done = co_await check_abandoned_commits(operation, server);
-  }
-  if (!done || !server.state.read_only) {
-    co_return done;
+  CO_TRY(check_not_standby(operation, server));
+  CO_TRY(co_await check_abandoned_commits(operation, server));
+  if (!server.state.read_only) {
+    co_return Result<void>();
   }
   const auto replicas = operation.replicas_of(server.key());
   const auto term = term_of(operation, server);
@@ -255,12 +232,13 @@ Done prepare_reopening(Operation& operation, Server& server) {
               Refusal::data_loss,
               "{} is a replica, so its master {} would lack its commits; make that server writable or recover it",
               server.key(), writer.key())
-        : done;
+        : Result<void>();
   }
   auto others = replicas;
   others.insert(others.end(), writer.is_read() || writer.has_failed() ? 0 : 1, &writer);
   co_await operation.read_all(others);
   const auto known = operation.options.recall(server.key());
+  auto done = Result<void>();
   if (!is_replica) {
     done = co_await check_reopening(operation, server, replicas, known);
   }
@@ -273,11 +251,8 @@ Done prepare_reopening(Operation& operation, Server& server) {
   if (!done || (writer.is_read() && !writer.state.read_only)) {
     co_return done;
   }
-  done = co_await restore_roles(operation, server, replicas, known);
-  if (done) {
-    done = co_await store_reopening(operation, server, replicas, known);
-  }
-  co_return done;
+  CO_TRY(co_await restore_roles(operation, server, replicas, known));
+  co_return co_await store_reopening(operation, server, replicas, known);
 }
 
 Result<Changes> thread_changes(const Server& master, const ReplicationChannel& channel, Kind kind) {
@@ -298,11 +273,11 @@ Done change_declared_channel(Operation& operation, Server& master, ReplicationCh
     co_return refusal("{} gives the channel from {} the account of its configuration", command, source.server);
   }
   const auto changes = thread_changes(master, channel, kind);
-  auto done = changes ? Result<void>() : changes.error();
-  if (done && kind == Kind::skip && source.is_standby) {  // the members of any other cluster remain equal
-    done = co_await record_skip(operation, master, channel.last_sql_errno);
+  CO_TRY(changes);
+  if (kind == Kind::skip && source.is_standby) {  // the members of any other cluster remain equal
+    CO_TRY(co_await record_skip(operation, master, channel.last_sql_errno));
   }
-  for (std::size_t at = 0; done && at < changes->size(); ++at) {
+  for (std::size_t at = 0; at < changes->size(); ++at) {
     auto change = std::visit(
         [](const auto& each) -> mysql::Change {
           if constexpr (std::is_constructible_v<decltype(mysql::ChangeOutsideChannel::change), decltype(each)>) {
@@ -312,9 +287,9 @@ Done change_declared_channel(Operation& operation, Server& master, ReplicationCh
           }
         },
         (*changes)[at]);
-    done = co_await operation.attempt(master, std::move(change));
+    CO_TRY(co_await operation.attempt(master, std::move(change)));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -328,49 +303,41 @@ Done change_replication(Operation& operation, Server& replica) {
   if (const auto* const declared = declared_channel(operation, replica);
       declared != nullptr && replica.state.channels.empty() && std::ranges::count(for_any_channel, kind) > 0) {
     const auto outside = *declared;
-    const auto done = co_await change_declared_channel(operation, replica, outside);
-    co_return done;
+    co_return co_await change_declared_channel(operation, replica, outside);
   }
-  const auto channel = channel_of(operation, replica);
-  if (!channel) {
-    co_return channel.error();
-  }
+  CO_TRY_ASSIGN(const auto channel, channel_of(operation, replica));
   auto done = Result<void>();
-  if (channel->io_thread == ThreadState::running &&
-      (kind == Kind::restart || (kind == Kind::gtid && is_on(operation) != channel->uses_gtid()))) {
-    done = co_await check_login(operation, *channel, operation.source_of(*channel));
+  if (channel.io_thread == ThreadState::running &&
+      (kind == Kind::restart || (kind == Kind::gtid && is_on(operation) != channel.uses_gtid()))) {
+    done = co_await check_login(operation, channel, operation.source_of(channel));
   }
-  if (kind == Kind::stop && is_on(operation) && is_started(channel->sql_thread) && channel->sql_delay.count() == 0) {
-    done = co_await drain_relay_log(operation, replica, channel->name);
+  if (kind == Kind::stop && is_on(operation) && is_started(channel.sql_thread) && channel.sql_delay.count() == 0) {
+    done = co_await drain_relay_log(operation, replica, channel.name);
   }
-  if (done && kind == Kind::restart) {
-    done = co_await stop_for_restart(operation, replica, *channel);
-  } else if (done && (kind == Kind::stop || kind == Kind::reset)) {
-    done = co_await stop_threads(operation, replica, channel->name);
+  CO_TRY(done);
+  if (kind == Kind::restart) {
+    CO_TRY(co_await stop_for_restart(operation, replica, channel));
+  } else if (kind == Kind::stop || kind == Kind::reset) {
+    CO_TRY(co_await stop_threads(operation, replica, channel.name));
   }
-  if (!done || kind == Kind::stop) {
-    co_return done;
+  if (kind == Kind::stop) {
+    co_return Result<void>();
   }
   if (kind == Kind::start || kind == Kind::restart) {
-    done = co_await start_threads(operation, replica, *channel);
+    CO_TRY(co_await start_threads(operation, replica, channel));
   } else if (kind == Kind::delay) {
-    done = co_await set_delay(operation, replica, *channel);
+    CO_TRY(co_await set_delay(operation, replica, channel));
   } else if (kind == Kind::reset || kind == Kind::skip) {
-    auto changes = kind == Kind::skip ? skip_changes(replica, *channel)
-                                      : Result<Changes>(Changes{mysql::ForgetSource{channel->name}});
-    if (!changes) {
-      co_return changes.error();
-    }
+    CO_TRY_ASSIGN(auto changes, kind == Kind::skip ? skip_changes(replica, channel)
+                                                   : Result<Changes>(Changes{mysql::ForgetSource{channel.name}}));
     if (kind == Kind::skip) {
-      done = co_await record_skip(operation, replica, channel->last_sql_errno);
+      CO_TRY(co_await record_skip(operation, replica, channel.last_sql_errno));
     }
-    if (done) {
-      done = co_await operation.commit(replica, std::move(*changes));
-    }
+    CO_TRY(co_await operation.commit(replica, std::move(changes)));
   } else {
-    done = co_await set_source_again(operation, replica, *channel);
+    CO_TRY(co_await set_source_again(operation, replica, channel));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done change_role(Operation& operation, Server& server) {
@@ -379,10 +346,7 @@ Done change_role(Operation& operation, Server& server) {
   const auto& state = server.state;
   Changes changes;
   if (kind == Kind::read_only && !is_on(operation)) {
-    const auto prepared = co_await prepare_reopening(operation, server);
-    if (!prepared) {
-      co_return prepared;
-    }
+    CO_TRY(co_await prepare_reopening(operation, server));
   }
   if (kind == Kind::read_only) {
     const auto fenced = operation.options.use_super_read_only || state.super_read_only ? WriteAccess::super_read_only
@@ -407,22 +371,20 @@ Done change_role(Operation& operation, Server& server) {
       }
     }
   }
-  auto done = co_await operation.apply(server, changes);
-  if (done) {
-    co_await release_sources(operation, server, changes);
-  }
-  if (done && kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
+  CO_TRY(co_await operation.apply(server, changes));
+  co_await release_sources(operation, server, changes);
+  if (kind != Kind::semi_sync_replica) {  // the replicas' roles may be enabled next
     const auto possible = operation.terms().possible_semi_sync_replicas(server.key()).size();
     std::ranges::transform(safety::still_commits(state, std::max<std::size_t>(possible, server.semi_sync_clients())),
                            std::back_inserter(operation.report.warnings), &safety::Objection::reason);
   }
-  if (done && kind == Kind::read_only) {
+  if (kind == Kind::read_only) {
     const auto persisted = co_await operation.attempt(server, mysql::PersistRole());
     if (!persisted) {
       operation.report.warnings.push_back("the setting may not outlast a restart: " + text_of(persisted.error()));
     }
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // An event that is enabled and a receiver that is started stay so, even if a later change fails.
@@ -447,9 +409,9 @@ Done repair(Operation& operation, Server& server) {
   if (changes.empty()) {
     co_return refusal("{} needs no repair that can be made now; see failover-readiness", server.key());
   }
-  auto done = Result<void>();
   Events events;
-  for (std::size_t at = 0; done && at < changes.size(); ++at) {
+  auto done = Result<void>();
+  for (std::size_t at = 0; at < changes.size(); ++at) {
     if (const auto* set = std::get_if<mysql::SetEvent>(&changes[at]); set != nullptr && set->enabled) {
       events.push_back(set->event);
     } else if (std::holds_alternative<mysql::ForgetSource>(changes[at])) {  // cannot be undone
@@ -469,30 +431,25 @@ Done repair(Operation& operation, Server& server) {
         done = co_await verify_receiving(operation, server, start->channel);
       }
     }
+    CO_TRY(done);
   }
-  if (done) {
-    co_await release_sources(operation, server, changes);
+  co_await release_sources(operation, server, changes);
+  if (!events.empty()) {
+    CO_TRY(co_await start_events(operation, server, std::move(events), Scheduler::running));
   }
-  if (done && !events.empty()) {
-    done = co_await start_events(operation, server, std::move(events), Scheduler::running);
-  }
-  co_return done;
+  co_return Result<void>();
 }
 
 // Never repeated after a crash: the session may be running another statement by then.
 Done kill_query(Operation& operation, Server& server) {
-  const auto session = number_of(operation, "the process id", std::numeric_limits<std::int64_t>::max());
-  if (!session) {
-    co_return session.error();
-  }
-  const auto question = format("SELECT ID FROM information_schema.processlist WHERE ID = {}", *session);
+  CO_TRY_ASSIGN(const auto session, number_of(operation, "the process id", std::numeric_limits<std::int64_t>::max()));
+  const auto question = format("SELECT ID FROM information_schema.processlist WHERE ID = {}", session);
   const auto found = co_await server.ask(&mysql::ServerControl::select, question, question);
   if (found && found->size() == 0) {
-    co_return refusal("{} has no session {}; SHOW PROCESSLIST lists the ids", server.key(), *session);
+    co_return refusal("{} has no session {}; SHOW PROCESSLIST lists the ids", server.key(), session);
   }
-  const mysql::KillQuery kill{*session};
-  const auto done = co_await operation.attempt(server, kill);
-  co_return done;
+  const mysql::KillQuery kill{session};
+  co_return co_await operation.attempt(server, kill);
 }
 
 }  // namespace topology::operations

@@ -7,6 +7,7 @@
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -66,14 +67,14 @@ Done check_sibling(Operation& operation, Server& replica, const Server& master, 
   const auto channel = *found;
   const SourceUse use{channel.name, SourceRole::future_master,
                       channel.uses_gtid() && candidate.state.log_replica_updates};
-  auto done = co_await check_source(operation, replica, candidate, use);
-  if (done && channel.has_until_condition) {
-    done = refusal("its applier runs with an UNTIL condition");
+  CO_TRY(co_await check_source(operation, replica, candidate, use));
+  if (channel.has_until_condition) {
+    co_return refusal("its applier runs with an UNTIL condition");
   }
-  if (done && !use.by_gtid && (!channel.is_replicating() || channel.sql_delay.count() > 0)) {
-    done = refusal("it is stopped or delayed, and would have to apply all of the master's transactions first");
+  if (!use.by_gtid && (!channel.is_replicating() || channel.sql_delay.count() > 0)) {
+    co_return refusal("it is stopped or delayed, and would have to apply all of the master's transactions first");
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Done find_siblings(Operation& operation, const Server& master, const std::vector<Server*>& replicas,
@@ -189,16 +190,15 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
                master.key()));
     done = Result<void>();
   }
-  done = done ? done : operation.refuse(Refusal::replication_account, "{}", text_of(done.error()));
-  auto is_tried = Result<bool>(false);
-  if (done && setup.attachment.credentials) {
-    const auto login = login_of(setup.attachment);
-    is_tried = co_await check_account(operation, master, candidate, login);
-  }
-  done = !is_tried ? is_tried.error() : done ? plan_semi_sync(operation, master, setup) : done;
   if (!done) {
-    co_return done;
+    CO_TRY(operation.refuse(Refusal::replication_account, "{}", text_of(done.error())));
   }
+  bool is_tried = false;
+  if (setup.attachment.credentials) {
+    const auto login = login_of(setup.attachment);
+    CO_TRY_ASSIGN(is_tried, co_await check_account(operation, master, candidate, login));
+  }
+  CO_TRY(plan_semi_sync(operation, master, setup));
   SourceUse use{.channel = plan.channel, .role = SourceRole::future_master, .by_gtid = false, .is_compared = true};
   const auto follows = co_await check_source(operation, master, candidate, std::move(use));
   master.approved_source = &candidate;  // an upgrade leaves the old master behind on purpose
@@ -215,21 +215,18 @@ Done plan_connections(Operation& operation, Server& master, TakeoverSetup& setup
       setup.trial = sibling;
     }
   }
-  const bool is_proved = *is_tried && (setup.trial || plan.wait_count > 0);
+  const bool is_proved = is_tried && (setup.trial || plan.wait_count > 0);
   setup.old_master_connects =
       setup.old_master_acknowledges || (needs_trial && !is_proved && follows && plan.starts_old_master);
-  co_return done;
+  co_return Result<void>();
 }
 
 Done check_grants(const Operation& operation, Server& server) {
-  const auto missing = co_await server.ask(&ServerControl::missing_grants);
-  if (!missing) {
-    co_return missing.error();
-  }
+  CO_TRY_ASSIGN(const auto missing, co_await server.ask(&ServerControl::missing_grants));
   co_await server.read_log_start();  // so that the window need not
-  co_return missing->empty()
+  co_return missing.empty()
       ? Result<void>()
-      : operation.refuse(Refusal::privileges, "privileges are missing on {}: {}", server.key(), join(*missing, "; "));
+      : operation.refuse(Refusal::privileges, "privileges are missing on {}: {}", server.key(), join(missing, "; "));
 }
 
 Result<void> check_master(Operation& operation, const Server& master, const Server& candidate, TakeoverPlan& plan) {
@@ -296,10 +293,7 @@ Done check_errant(Operation& operation, Server& master, const Server& candidate)
                      "waiting for it to commit " + join(extra.ranges, ", "));
     }
     co_await pause_for(10ms);
-    const auto read = co_await master.read();
-    if (!read) {
-      co_return read;
-    }
+    CO_TRY(co_await master.read());
   }
   co_return Result<void>();
 }
@@ -337,21 +331,15 @@ Done check_admission(Operation& operation, Server& master, Server& candidate) {
 }
 
 Done plan_replicas(Operation& operation, Server& master, const std::vector<Server*>& replicas, TakeoverSetup& setup) {
-  auto done = co_await find_siblings(operation, master, replicas, setup);
-  if (done) {
-    done = co_await plan_connections(operation, master, setup);
-  }
-  co_return done;
+  CO_TRY(co_await find_siblings(operation, master, replicas, setup));
+  co_return co_await plan_connections(operation, master, setup);
 }
 
 Done plan_roles(Operation& operation, Server& master, TakeoverSetup& setup) {
   std::vector<Done> checks;
   checks.push_back(check_grants(operation, master));
   checks.push_back(check_grants(operation, *setup.candidate));
-  const auto granted = co_await all_of(std::move(checks));
-  if (!granted) {
-    co_return granted;
-  }
+  CO_TRY(co_await all_of(std::move(checks)));
   auto events = co_await find_events_to_move(operation, master, *setup.candidate);
   const auto uses_xa = co_await master.ask(&ServerControl::uses_xa);
   if (!events || !uses_xa) {
@@ -391,13 +379,8 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   plan.channel = channel->name;
   plan.tls = channel->tls;
   plan.by_gtid = channel->uses_gtid();
-  auto done = check_master(operation, master, candidate, plan);
-  if (done) {
-    done = co_await check_errant(operation, master, candidate);
-  }
-  if (!done) {
-    co_return done.error();
-  }
+  CO_TRY(check_master(operation, master, candidate, plan));
+  CO_TRY(co_await check_errant(operation, master, candidate));
   std::vector<Done> parts;
   parts.push_back(plan_replicas(operation, master, replicas, setup));
   parts.push_back(plan_roles(operation, master, setup));
@@ -405,7 +388,7 @@ boost::asio::awaitable<Result<TakeoverSetup>> plan_takeover(Operation& operation
   if (master.state.version.is_mariadb()) {
     parts.push_back(try_lock_session(master));
   }
-  done = co_await all_of(std::move(parts));
+  auto done = co_await all_of(std::move(parts));
   co_return done ? Result<TakeoverSetup>(std::move(setup)) : Result<TakeoverSetup>(done.error());
 }
 
@@ -416,21 +399,17 @@ Done check_restart(Operation& operation, Server& master, const std::vector<Serve
     co_return Result<void>();
   }
   const auto known = operation.options.recall(master.key());
-  const auto reopening = co_await assess_reopening(operation, master, replicas, known);
-  if (!reopening) {
-    co_return reopening.error();
-  }
-  auto done = enforce(safety::may_take_writes(*reopening, safety::Occasion::handover), operation.request.overrides());
+  CO_TRY_ASSIGN(const auto reopening, co_await assess_reopening(operation, master, replicas, known));
+  auto done = enforce(safety::may_take_writes(reopening, safety::Occasion::handover), operation.request.overrides());
   if (done) {
     done = co_await restore_roles(operation, master, replicas, known);
   }
-  co_return done ? done : explained(done.error(), "{} cannot hand over its role", master.key());
+  co_return explained(done, "{} cannot hand over its role", master.key());
 }
 
 // The only possible candidate may wait for a table or a row: it catches up before the master stops taking writes.
 boost::asio::awaitable<void> read_with_lock(Server& server, const Server* only_candidate) {
-  const auto read = co_await server.read();
-  if (read) {
+  if (co_await server.read()) {
     co_await read_blocker(server);
   }
   if (&server == only_candidate && server.blocker == ApplierBlocker::lock_wait) {
@@ -469,32 +448,20 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_takeover(Operation& operatio
   std::vector<Server*> unread(master.is_read() || std::ranges::count(servers, &master) > 0 ? 0 : 1, &master);
   readings.push_back(operation.read_all(unread));
   co_await recovery::run_all(std::move(readings));
-  auto done = co_await master.read();
-  if (done) {
-    done = co_await check_abandoned_commits(operation, master);
-  }
-  if (done) {
-    done = co_await check_restart(operation, master, replicas);
-  }
-  if (!done) {
-    co_return done.error();
-  }
+  CO_TRY(co_await master.read());
+  CO_TRY(co_await check_abandoned_commits(operation, master));
+  CO_TRY(co_await check_restart(operation, master, replicas));
   std::erase_if(replicas, [&](const Server* each) {
     return each->is_read() && channel_from(operation, *each, master) == nullptr;
   });
-  const auto candidates = find_candidates(operation, master, replicas);
-  if (!candidates) {
-    co_return candidates.error();
-  }
+  CO_TRY_ASSIGN(const auto candidates, find_candidates(operation, master, replicas));
   auto ackers = replicas;
   std::erase_if(ackers, [](const Server* each) { return !each->is_read() || !each->state.semi_sync.replica_status; });
   if (!ackers.empty()) {  // read-only would wait for these commits
-    done = co_await release_stalled_commits(operation, master, ackers.size(), *ackers.front());
+    CO_TRY(co_await release_stalled_commits(operation, master, ackers.size(), *ackers.front()));
   }
-  if (!done) {
-    co_return done.error();
-  }
-  for (auto* candidate : best_first(operation, *candidates, replicas, master, SourceRole::future_master)) {
+  auto done = Result<void>();
+  for (auto* candidate : best_first(operation, candidates, replicas, master, SourceRole::future_master)) {
     auto setup = co_await plan_takeover(operation, master, *candidate, replicas);
     if (setup || setup.error().code != Errc::unsupported) {
       co_return setup;

@@ -3,6 +3,7 @@
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -181,10 +182,7 @@ Done RoleHandover::attach_old_master() {
     co_return refusal("{} does not answer and is not made a replica; use rejoin when it is back", old_.key());
   }
   old_.read_ahead({.log_position = true});
-  auto done = co_await old_.read();
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(co_await old_.read());
   const auto logged = co_await old_.ask(&mysql::ServerControl::read_log_position);
   const auto* channel = channel_from(operation_, old_, new_);
   const bool is_attached = channel != nullptr && is_started(channel->io_thread);
@@ -200,10 +198,7 @@ Done RoleHandover::attach_old_master() {
   if (swaps_roles) {
     changes.emplace_back(mysql::SemiSyncReplica{!old_.state.lacks_semi_sync_replica});
   }
-  done = co_await operation_.commit(old_, std::move(changes));
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(co_await operation_.commit(old_, std::move(changes)));
   auto connected = Result<void>();
   if (!is_attached) {
     connected = co_await connect_old_master();
@@ -216,11 +211,13 @@ Done RoleHandover::attach_old_master() {
   if (connected && plan_.starts_old_master) {
     changes.emplace_back(mysql::StartThreads{plan_.channel});
   }
-  done = co_await operation_.commit(old_, std::move(changes));
-  if (done && connected && plan_.starts_old_master) {
-    done = co_await verify_receiving(operation_, old_, plan_.channel);
+  const auto committed = co_await operation_.commit(old_, std::move(changes));
+  CO_TRY(connected);
+  CO_TRY(committed);
+  if (plan_.starts_old_master) {
+    co_return co_await verify_receiving(operation_, old_, plan_.channel);
   }
-  co_return connected ? done : connected;
+  co_return Result<void>();
 }
 
 // Starts only the receiver, which needs many round trips to connect.
@@ -242,8 +239,7 @@ Done RoleHandover::connect_old_master() {
   if (plan_.starts_old_master) {
     changes.emplace_back(mysql::StartThreads{plan_.channel, mysql::ReplicationThreads::receiver});
   }
-  const auto done = co_await operation_.commit(old_, std::move(changes));
-  co_return done;
+  co_return co_await operation_.commit(old_, std::move(changes));
 }
 
 RoleHandover::Task RoleHandover::move_events() {
@@ -265,9 +261,7 @@ Result<void> RoleHandover::check_successor() {
 }
 
 Done RoleHandover::run() {
-  if (const auto is_master = check_successor(); !is_master) {
-    co_return is_master;
-  }
+  CO_TRY(check_successor());
   auto& report = operation_.report;
   report.is_promoted = true;
   operation_.ports.handle->steps.push_back({.step = Step::publish, .instance = new_.key(), .message = "is the master"});
@@ -327,32 +321,27 @@ Done follow_candidate(Operation& operation, const TakeoverPlan& plan, Sibling si
   auto& replica = *sibling.server;
   auto& candidate = operation.server(plan.candidate);
   const bool by_gtid = sibling.channel.uses_gtid();
-  auto done = Result<void>();
   if (!by_gtid || !candidate.state.log_replica_updates) {
     auto end = by_gtid ? Target(plan.logged_transactions.value_or(plan.final_transactions))
                        : Target(sibling.channel.name, plan.final_position);
-    done = co_await wait_until_applied(operation, replica, std::move(end), deadline);
+    CO_TRY(co_await wait_until_applied(operation, replica, std::move(end), deadline));
   }
-  if (done && !by_gtid) {
+  if (!by_gtid) {
     Changes stop{mysql::StopThreads{sibling.channel.name}};
-    done = co_await operation.apply(replica, std::move(stop));
-  } else if (done && !operation.takeover && replica.state.semi_sync.replica_status && needs_proof(operation, replica)) {
+    CO_TRY(co_await operation.apply(replica, std::move(stop)));
+  } else if (!operation.takeover && replica.state.semi_sync.replica_status && needs_proof(operation, replica)) {
     // The old master is still the writer, so its term must learn what the replica has acknowledged.
     Changes stop{mysql::StopThreads{sibling.channel.name, mysql::ReplicationThreads::receiver}};
-    done = co_await operation.apply(replica, std::move(stop));
+    CO_TRY(co_await operation.apply(replica, std::move(stop)));
   }
-  if (done) {
-    auto change =
-        source_change(operation, sibling.channel.name, candidate, by_gtid ? BinlogCoordinates() : plan.start_position);
-    done = co_await switch_source(operation, replica, std::move(change), sibling.channel);
-  }
-  co_return done;
+  auto change =
+      source_change(operation, sibling.channel.name, candidate, by_gtid ? BinlogCoordinates() : plan.start_position);
+  co_return co_await switch_source(operation, replica, std::move(change), sibling.channel);
 }
 
 Done hand_over(Operation& operation, Server& master, std::optional<mysql::SourceChange> attachment) {
   RoleHandover handover(operation, master, std::move(attachment));
-  const auto done = co_await handover.run();
-  co_return done;
+  co_return co_await handover.run();
 }
 
 }  // namespace topology::operations

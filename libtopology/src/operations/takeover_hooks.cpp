@@ -5,6 +5,7 @@
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/takeover.hpp"
 
@@ -124,8 +125,7 @@ Done decide_again(Operation& operation, Server& master, TakeoverSetup& setup, Re
     co_return refusal("the replication of {} was started during the hooks", master.key());
   }
   setup.old_master_connects = setup.old_master_connects && !setup.is_master_lost;
-  const auto done = co_await plan_semi_sync_again(operation, master, setup);
-  co_return done;
+  co_return co_await plan_semi_sync_again(operation, master, setup);
 }
 
 // These siblings can get the last transactions only from the old master. One that is late is reported when it is moved.
@@ -209,11 +209,8 @@ boost::asio::awaitable<Result<TakeoverSetup>> check_and_ask_hooks(Operation& ope
   }
   operation.report.successor = setup->plan.candidate;
   operation.step(Step::choose, begun, setup->plan.candidate, "takes the master's place");
-  const auto ran = co_await operation.run_hooks(HookMoment::pre_graceful_takeover);
-  if (!ran) {
-    co_return ran.error();
-  }
-  if (*ran) {
+  CO_TRY_ASSIGN(const auto ran, co_await operation.run_hooks(HookMoment::pre_graceful_takeover));
+  if (ran) {
     co_await read_cluster(operation, master, *setup);
     setup = co_await check_takeover(operation, master);
   }

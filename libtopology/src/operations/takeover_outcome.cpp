@@ -2,6 +2,7 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/takeover.hpp"
@@ -84,8 +85,7 @@ Done return_term(Operation& operation, Server& master, const Server& candidate) 
     }
   }
   auto returning = change_term(operation, candidate, std::move(back));
-  const auto done = co_await std::move(returning);
-  co_return done;
+  co_return co_await std::move(returning);
 }
 
 // The candidate may have been made writable, and is asked. If it is gone, the old master comes back only when no
@@ -125,10 +125,7 @@ boost::asio::awaitable<Result<bool>> has_opened(Operation& operation, Server& ma
   if (!can_replicas_testify(operation, candidate)) {
     co_return true;
   }
-  const auto stopped = co_await stop_semi_sync_replicas(operation, replicas, candidate);
-  if (!stopped) {
-    co_return stopped.error();
-  }
+  CO_TRY(co_await stop_semi_sync_replicas(operation, replicas, candidate));
   if (std::ranges::any_of(replicas, has_its_writes)) {  // it has just been alive, so the resume will reach it
     co_return refusal("{} has taken writes without answering, so {} stays read-only", plan.candidate, master.key());
   }
@@ -200,8 +197,7 @@ Done conclude_takeover(Operation& operation, Server& master, std::optional<mysql
       sibling->journaled.pending = std::move(restart);
     }
   }
-  const auto done = co_await hand_over(operation, master, std::move(attachment));
-  co_return done;
+  co_return co_await hand_over(operation, master, std::move(attachment));
 }
 
 Done resume_takeover(Operation& operation, Server& master) {
@@ -218,8 +214,7 @@ Done resume_takeover(Operation& operation, Server& master) {
     }
   }
   Result<void> interrupted = refusal("the takeover by {} was interrupted", operation.takeover->candidate);
-  const auto done = co_await conclude_takeover(operation, master, std::nullopt, std::move(interrupted));
-  co_return done;
+  co_return co_await conclude_takeover(operation, master, std::nullopt, std::move(interrupted));
 }
 
 }  // namespace topology::operations

@@ -1,5 +1,6 @@
 // The changes of a takeover that are made while the old master still takes writes.
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/moves.hpp"
 #include "operations/outside_channel.hpp"
 #include "operations/takeover.hpp"
@@ -28,22 +29,19 @@ Done rotate_large_log(Operation& operation, Server& candidate) {
 // The old master applies what its co-master has logged, and stops. From then on it is like any other master.
 Done open_ring(Operation& operation, Server& master, Server& candidate, const TakeoverPlan& plan) {
   const auto logged = co_await candidate.ask(&mysql::ServerControl::read_log_position);
-  auto done = logged ? Result<void>() : Result<void>(logged.error());
-  if (done && !plan.by_gtid) {  // with GTIDs the check for errant transactions has shown that
+  CO_TRY(logged);
+  if (!plan.by_gtid) {  // with GTIDs the check for errant transactions has shown that
     Target end(plan.channel, *logged);
-    done = co_await wait_until_applied(operation, master, std::move(end),
-                                       Clock::now() + operation.options.catch_up_timeout);
+    CO_TRY(co_await wait_until_applied(operation, master, std::move(end),
+                                       Clock::now() + operation.options.catch_up_timeout));
   }
   // MariaDB's own transactions come back through the ring, and count as unapplied until the applier has skipped them
   // (tried on 10.11). A later failover would refuse the server for that.
-  if (done && plan.by_gtid) {
-    done = co_await drain_relay_log(operation, master, plan.channel);
+  if (plan.by_gtid) {
+    CO_TRY(co_await drain_relay_log(operation, master, plan.channel));
   }
-  if (done) {
-    Changes stop{mysql::StopThreads{plan.channel}};
-    done = co_await operation.apply(master, std::move(stop));
-  }
-  co_return done;
+  Changes stop{mysql::StopThreads{plan.channel}};
+  co_return co_await operation.apply(master, std::move(stop));
 }
 
 // The options of the declared channel are stored as they are now, if they can be read.
@@ -56,8 +54,7 @@ Done store_channel_options(Operation& operation, Server& master, ReplicationChan
   if (!read || source == before) {
     co_return Result<void>();
   }
-  const auto done = co_await store_declaration(operation, master, std::move(source));
-  co_return done;
+  co_return co_await store_declaration(operation, master, std::move(source));
 }
 
 // A repair gives the declared channel to whichever server is the master afterwards. Any other channel goes if it runs,
@@ -70,23 +67,20 @@ Done give_up_outside_channels(Operation& operation, Server& master, const Takeov
     return each.name != plan.channel && each.name != declared_name && !is_started(each.io_thread) &&
            !is_started(each.sql_thread);
   });
-  auto done = Result<void>();
-  for (std::size_t at = 0; done && at < channels.size(); ++at) {
+  for (std::size_t at = 0; at < channels.size(); ++at) {
     const auto& channel = channels[at];
     const bool is_declared = channel.name == declared_name;
     if (is_declared) {
-      done = co_await store_channel_options(operation, master, channel);
+      CO_TRY(co_await store_channel_options(operation, master, channel));
     }
-    if (done) {
-      done = co_await remove_outside_channel(operation, master, channel);
-    }
-    if (done && !is_declared) {
+    CO_TRY(co_await remove_outside_channel(operation, master, channel));
+    if (!is_declared) {
       operation.report.warnings.push_back(
           format("channel '{}' of {} from {} is removed, also if the switchover fails; create it again on the master",
                  channel.name, master.key(), channel.source));
     }
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -107,24 +101,14 @@ Done prepare_takeover(Operation& operation, Server& master, const TakeoverSetup&
   if (candidate.state.semi_sync.master_enabled) {
     phase.back().second.emplace_back(mysql::SemiSyncSource());
   }
-  auto done = Result<void>();
   if (const auto* const lock = master.lock_session(); setup.needs_lock && (lock == nullptr || !lock->is_alive())) {
-    done = co_await master.open_lock_session();
+    CO_TRY(co_await master.open_lock_session());
   }
-  if (done) {
-    done = co_await give_up_outside_channels(operation, master, plan);
-  }
-  if (done) {
-    done = co_await operation.apply(std::move(phase));
-  }
-  if (done) {
-    done = co_await rotate_large_log(operation, candidate);
-  }
-  if (done && plan.keeps_ring) {
-    done = co_await open_ring(operation, master, candidate, plan);
-  }
-  if (!done) {
-    co_return done;
+  CO_TRY(co_await give_up_outside_channels(operation, master, plan));
+  CO_TRY(co_await operation.apply(std::move(phase)));
+  CO_TRY(co_await rotate_large_log(operation, candidate));
+  if (plan.keeps_ring) {
+    CO_TRY(co_await open_ring(operation, master, candidate, plan));
   }
   std::vector<Done> parts;
   parts.push_back(open_spare_session(master));
@@ -134,8 +118,7 @@ Done prepare_takeover(Operation& operation, Server& master, const TakeoverSetup&
   for (const auto& semi_sync_replica : setup.early_semi_sync_replicas) {
     parts.push_back(move_by_gtid(operation, *semi_sync_replica.server, semi_sync_replica.channel, candidate));
   }
-  done = co_await all_of(std::move(parts));
-  co_return done;
+  co_return co_await all_of(std::move(parts));
 }
 
 }  // namespace topology::operations

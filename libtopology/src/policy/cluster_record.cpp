@@ -4,6 +4,7 @@
 #include "core/message_text.hpp"
 #include "core/server_start.hpp"
 #include "core/stored_json.hpp"
+#include "net/try.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/stored_term.hpp"
 
@@ -114,21 +115,18 @@ Result<void> ClusterRecord::change_term(const recovery::TermEvent& event) {
   if (is_unconfirmed() && std::holds_alternative<recovery::term::Open>(event)) {  // an operator's choice
     before.holders = {.baseline = holders.baseline};
   }
-  auto changed = recovery::next(std::move(before), event);
-  if (!changed) {
-    return changed.error();
-  }
-  if (changed->writer != last_writer()) {
-    successor = changed->writer == master ? std::nullopt : std::optional(changed->writer);
-    end_interruption(changed->writer);
+  TRY_ASSIGN(auto changed, recovery::next(std::move(before), event));
+  if (changed.writer != last_writer()) {
+    successor = changed.writer == master ? std::nullopt : std::optional(changed.writer);
+    end_interruption(changed.writer);
   }
   const auto* const admit = std::get_if<recovery::term::Admit>(&event);
   std::erase_if(departed, [&](const InstanceKey& each) {
-    return changed->number != term_number || !holders.is_in_baseline(each) || !changed->holders.is_in_baseline(each) ||
+    return changed.number != term_number || !holders.is_in_baseline(each) || !changed.holders.is_in_baseline(each) ||
            (admit != nullptr && admit->replica.key == each);
   });
-  term_number = changed->number;
-  holders = std::move(changed->holders);
+  term_number = changed.number;
+  holders = std::move(changed.holders);
   return {};
 }
 

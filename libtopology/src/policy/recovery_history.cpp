@@ -9,6 +9,7 @@
 
 #include "core/message_text.hpp"
 #include "net/json.hpp"
+#include "net/try.hpp"
 #include "topology/recovery/report.hpp"
 #include "topology/remedy.hpp"
 #include "topology/text.hpp"
@@ -85,21 +86,15 @@ Result<std::vector<UnfinishedRecovery>> read_unfinished_recoveries(StoreView& vi
     return recoveries ? recent.error() : recoveries.error();
   }
   recoveries->insert(recoveries->end(), recent->begin(), recent->end());
-  const auto journals = view.journals();
-  if (!journals) {
-    return journals.error();
-  }
+  TRY_ASSIGN(const auto journals, view.journals());
   std::vector<UnfinishedRecovery> found;
   for (const auto& recovery : *recoveries) {
     if (recovery.started_at < since && !recovery.is_running()) {
       continue;
     }
-    const auto steps = view.steps(recovery.uid);
-    if (!steps) {
-      return steps.error();
-    }
-    const bool has_own_journal = recovery.is_running() && journals->contains(recovery.uid);
-    if (auto left = unfinished(recovery, *steps); left && !has_own_journal) {
+    TRY_ASSIGN(const auto steps, view.steps(recovery.uid));
+    const bool has_own_journal = recovery.is_running() && journals.contains(recovery.uid);
+    if (auto left = unfinished(recovery, steps); left && !has_own_journal) {
       found.push_back(std::move(*left));
     }
   }

@@ -5,6 +5,7 @@
 
 #include "core/message_text.hpp"
 #include "core/server_start.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/durability_proof.hpp"
 #include "recovery/following.hpp"
@@ -287,9 +288,7 @@ Result<WriteTerm> next(WriteTerm term, const TermEvent& event) {
   if (!term.needs_proof && !concerns_writer(event)) {
     return term;
   }
-  if (const auto done = std::visit(Transition(term), event); !done) {
-    return done.error();
-  }
+  TRY(std::visit(Transition(term), event));
   if (!term.needs_proof && !std::holds_alternative<term::Confirm>(event)) {
     term.holders = {.baseline = term.holders.baseline};
   }

@@ -83,8 +83,7 @@ asio::awaitable<Reply> ack_cluster(const ApiServices& services, RequestContext c
   state::AcknowledgeRecoveries command{.scope = state::AckScope::cluster, .cluster_id = std::move(*id)};
   Acknowledged answer{.message = "Acknowledged cluster recoveries", .details = json_text(name)};
   answer.what = "cluster " + name;
-  auto reply = co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
-  co_return reply;
+  co_return co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
 }
 
 asio::awaitable<Reply> ack_instance(const ApiServices& services, RequestContext context) {
@@ -96,8 +95,7 @@ asio::awaitable<Reply> ack_instance(const ApiServices& services, RequestContext 
   state::AcknowledgeRecoveries command{.scope = state::AckScope::instance, .key = *key};
   Acknowledged answer{.message = "Acknowledged instance recoveries", .details = key_json(*key), .key = *key};
   answer.what = "instance " + key->to_string();
-  auto reply = co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
-  co_return reply;
+  co_return co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
 }
 
 asio::awaitable<Reply> ack_one(const ApiServices& services, RequestContext context) {
@@ -116,8 +114,7 @@ asio::awaitable<Reply> ack_one(const ApiServices& services, RequestContext conte
   }
   Acknowledged answer{.message = "Acknowledged recovery", .details = json_text(text)};
   answer.what = "recovery " + text;
-  auto reply = co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
-  co_return reply;
+  co_return co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
 }
 
 asio::awaitable<Reply> ack_all(const ApiServices& services, RequestContext context) {
@@ -125,8 +122,7 @@ asio::awaitable<Reply> ack_all(const ApiServices& services, RequestContext conte
   Acknowledged answer{.message = "Acknowledged all recoveries"};
   answer.details = json_text(without_blanks_around(query_value(context, "comment")));
   answer.what = "all";
-  auto reply = co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
-  co_return reply;
+  co_return co_await acknowledge(services, std::move(context), std::move(command), std::move(answer));
 }
 
 asio::awaitable<Reply> ack_lost_protection(const ApiServices& services, RequestContext context) {

@@ -7,8 +7,7 @@ namespace orchestrator::api {
 
 boost::asio::awaitable<Reply> execute(const Command& command, const ApiServices& services, RequestContext context) {
   if (const auto* const coroutine = std::get_if<std::function<AsyncCommand>>(&command)) {
-    auto reply = co_await (*coroutine)(services, std::move(context));
-    co_return reply;
+    co_return co_await (*coroutine)(services, std::move(context));
   }
   auto wanted = std::get<ImmediateCommand*>(command)(Call(services, context.user), context);
   if (auto* reply = std::get_if<Reply>(&wanted)) {

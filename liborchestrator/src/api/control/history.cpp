@@ -90,8 +90,7 @@ asio::awaitable<Reply> list_of_cluster(const ApiServices& services, RequestConte
     co_return Reply::data("[]");
   }
   query.cluster_id = std::move(*id);
-  auto reply = co_await list_recoveries(services, std::move(query));
-  co_return reply;
+  co_return co_await list_recoveries(services, std::move(query));
 }
 
 state::RecoveryQuery ended_recently(const Call& call) {
@@ -121,18 +120,15 @@ asio::awaitable<Reply> audit_recovery(const ApiServices& services, RequestContex
       co_return Reply::invalid("Invalid id: " + parameters["id"]);
     }
   } else if (parameters.has("clusterName") || parameters.has("clusterAlias")) {
-    auto reply = co_await list_of_cluster(services, std::move(context), std::move(query));
-    co_return reply;
+    co_return co_await list_of_cluster(services, std::move(context), std::move(query));
   }
-  auto reply = co_await list_recoveries(services, std::move(query));
-  co_return reply;
+  co_return co_await list_recoveries(services, std::move(query));
 }
 
 asio::awaitable<Reply> active_cluster_recovery(const ApiServices& services, RequestContext context) {
   state::RecoveryQuery query;
   query.stage = state::RecoveryStage::running;
-  auto reply = co_await list_of_cluster(services, std::move(context), std::move(query));
-  co_return reply;
+  co_return co_await list_of_cluster(services, std::move(context), std::move(query));
 }
 
 asio::awaitable<Reply> all_active_recoveries(const ApiServices& services, const RequestContext&) {
@@ -141,8 +137,7 @@ asio::awaitable<Reply> all_active_recoveries(const ApiServices& services, const 
 
 asio::awaitable<Reply> recently_active_cluster_recovery(const ApiServices& services, RequestContext context) {
   auto query = ended_recently(Call(services));
-  auto reply = co_await list_of_cluster(services, std::move(context), std::move(query));
-  co_return reply;
+  co_return co_await list_of_cluster(services, std::move(context), std::move(query));
 }
 
 // Of the instance as a successor, as in the legacy interface.
@@ -154,8 +149,7 @@ asio::awaitable<Reply> recently_active_instance_recovery(const ApiServices& serv
   }
   auto query = ended_recently(call);
   query.successor = *key;
-  auto reply = co_await list_recoveries(services, std::move(query));
-  co_return reply;
+  co_return co_await list_recoveries(services, std::move(query));
 }
 
 asio::awaitable<Reply> audit_recovery_steps(const ApiServices& services, RequestContext context) {

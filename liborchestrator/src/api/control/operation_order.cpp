@@ -11,6 +11,7 @@
 #include "api/plan_json.hpp"
 #include "api/request_values.hpp"
 #include "configuration/pattern.hpp"
+#include "net/try.hpp"
 #include "state/operation_end.hpp"
 #include "topology/text.hpp"
 
@@ -27,11 +28,8 @@ topology::Error bad_order(std::string reason) {
 }
 
 Result<InstanceKey> master_to_replace(const Call& call, const http::RequestContext& context) {
-  const auto index = exact_cluster_index(context.parameters, call.services.fleet, *call.topology);
-  if (!index) {
-    return index.error();
-  }
-  const auto& cluster = call.topology->cluster(*index);
+  TRY_ASSIGN(const auto index, exact_cluster_index(context.parameters, call.services.fleet, *call.topology));
+  const auto& cluster = call.topology->cluster(index);
   const auto& master = call.topology->node(call.topology->writable_master(cluster).value_or(cluster.root)).key();
   if (!context.request.query.contains("expected-master")) {
     return master;
@@ -83,17 +81,11 @@ Result<void> read_options(const http::RequestContext& context, OperationOrder& o
   bool is_dry_run = false;
   for (const auto& [name, flag] : {std::pair("dry-run", &is_dry_run), std::pair("force", &order.request.force),
                                    std::pair("accept-data-loss", &order.request.accept_data_loss)}) {
-    const auto given = is_set(query, name);
-    if (!given) {
-      return given.error();
-    }
-    *flag = *given;
+    TRY_ASSIGN(const auto given, is_set(query, name));
+    *flag = given;
   }
-  auto allowed = allowed_refusals(context);
-  if (!allowed) {
-    return allowed.error();
-  }
-  order.request.allow = std::move(*allowed);
+  TRY_ASSIGN(auto allowed, allowed_refusals(context));
+  order.request.allow = std::move(allowed);
   order.mode = is_dry_run ? RunMode::dry_run : RunMode::carry_out;
   if (order.request.accept_data_loss && order.row->kind == operations::Kind::rejoin) {
     return bad_order("a server cannot rejoin with transactions that its master lacks; nothing was done");
@@ -189,19 +181,16 @@ Result<InstanceKey> known_instance(const Call& call, const http::RequestContext&
 Result<OperationOrder> read_order(const Call& call, const operations::OperationRow& row,
                                   const http::RequestContext& context) {
   const auto& path = context.parameters;
-  const auto instance =
-      row.is_for_cluster() ? master_to_replace(call, context) : known_instance(call, context, "host", "port");
-  if (!instance) {
-    return instance.error();
-  }
-  OperationOrder order{&row, {row.name, *instance}};
+  TRY_ASSIGN(const auto instance,
+             row.is_for_cluster() ? master_to_replace(call, context) : known_instance(call, context, "host", "port"));
+  OperationOrder order{&row, {row.name, instance}};
   order.request.requested_by = context.user;
   if (path.has("designatedHost")) {
     const auto destination = known_instance(call, context, "designatedHost", "designatedPort");
     if (!destination && row.kind == operations::Kind::takeover) {
       return topology::make_error(
           topology::Errc::invalid_argument,
-          destination.error().context + " must be directly replicating from the master " + instance->to_string());
+          destination.error().context + " must be directly replicating from the master " + instance.to_string());
     }
     if (!destination) {
       return destination.error();
@@ -218,9 +207,7 @@ Result<OperationOrder> read_order(const Call& call, const operations::OperationR
   if (row.value_kind == operations::Value::source) {
     read_source(call, context, order.request);
   }
-  if (const auto read = read_options(context, order); !read) {
-    return read.error();
-  }
+  TRY(read_options(context, order));
   return order;
 }
 
@@ -230,9 +217,7 @@ boost::asio::awaitable<Result<OperationAnswer>> perform(const ApiServices& servi
   order.request.is_wanted = record.is_wanted();
   const bool changes = order.mode == RunMode::carry_out && order.row->changes_servers();
   if (changes) {
-    if (const auto begun = co_await record.begin(before, order.request.operation, order.request.instance); !begun) {
-      co_return begun.error();
-    }
+    CO_TRY(co_await record.begin(before, order.request.operation, order.request.instance));
     order.request.id = record.id();
   }
   auto result = co_await services.operations.run(order.request, order.mode);

@@ -3,6 +3,7 @@
 #include "api/audit_line.hpp"
 #include "api/control/commands.hpp"
 #include "api/request_values.hpp"
+#include "net/try.hpp"
 #include "orchestrator/detail/text.hpp"
 
 namespace orchestrator::api::control {
@@ -11,23 +12,17 @@ namespace {
 using topology::InstanceKey;
 
 topology::Result<InstanceKey> pool_instance(const Call& call, std::string_view text) {
-  const auto key = topology::parse_instance_key(without_blanks_around(text), call.settings->default_port);
-  if (!key) {
-    return key.error();
-  }
+  TRY_ASSIGN(const auto key, topology::parse_instance_key(without_blanks_around(text), call.settings->default_port));
   return call.settings->pool_hosts == ApiSettings::PoolHosts::fuzzy
-             ? known_key(*key, call.services.fleet, *call.topology)
-             : call.services.fleet.resolved(*key);
+             ? known_key(key, call.services.fleet, *call.topology)
+             : call.services.fleet.resolved(key);
 }
 
 topology::Result<std::vector<InstanceKey>> pool_instances(const Call& call, std::string_view list) {
   std::vector<InstanceKey> keys;
   for (const auto text : split(list, ',')) {
-    const auto key = pool_instance(call, text);
-    if (!key) {
-      return key.error();
-    }
-    keys.push_back(*key);
+    TRY_ASSIGN(const auto key, pool_instance(call, text));
+    keys.push_back(key);
   }
   return keys;
 }

@@ -9,6 +9,7 @@
 #include "api/plan_json.hpp"
 #include "api/recovery_json.hpp"
 #include "api/request_values.hpp"
+#include "net/try.hpp"
 
 namespace orchestrator::api::control {
 
@@ -20,11 +21,8 @@ namespace {
 
 // The master of the cluster that the path means. Of two co-masters the instance that the path names, if it is one.
 Result<InstanceKey> master_of(const Call& call, const RequestContext& context) {
-  const auto index = exact_cluster_index(context.parameters, call.services.fleet, *call.topology);
-  if (!index) {
-    return index.error();
-  }
-  const auto& cluster = call.topology->cluster(*index);
+  TRY_ASSIGN(const auto index, exact_cluster_index(context.parameters, call.services.fleet, *call.topology));
+  const auto& cluster = call.topology->cluster(index);
   std::vector<InstanceKey> masters;
   for (const auto node : call.topology->masters(cluster)) {
     masters.push_back(call.topology->node(node).key());
@@ -68,20 +66,15 @@ std::string ignored_option(const http::Query& query) {
 
 Result<RecoveryRequest> request_of(const Call& call, const RequestContext& context, RecoveryCommand command) {
   RecoveryRequest request{.command = command};
-  const auto failed = is_forced(command) ? master_of(call, context) : known_instance(call, context, "host", "port");
-  if (!failed) {
-    return failed.error();
-  }
-  request.failed = *failed;
+  TRY_ASSIGN(const auto failed,
+             is_forced(command) ? master_of(call, context) : known_instance(call, context, "host", "port"));
+  request.failed = failed;
   for (const std::string prefix : {"candidate", "designated"}) {
     if (!context.parameters.has(prefix + "Host")) {
       continue;
     }
-    const auto candidate = known_instance(call, context, prefix + "Host", prefix + "Port");
-    if (!candidate) {
-      return candidate.error();
-    }
-    request.candidate = *candidate;
+    TRY_ASSIGN(const auto candidate, known_instance(call, context, prefix + "Host", prefix + "Port"));
+    request.candidate = candidate;
   }
   const auto& query = context.request.query;
   if (auto error = ignored_option(query); !error.empty()) {
@@ -99,11 +92,8 @@ Result<RecoveryRequest> request_of(const Call& call, const RequestContext& conte
   request.dry_run = *dry_run;
   request.accept_data_loss = *accept_data_loss;
   request.force = *force;
-  auto allowed = allowed_refusals(context);
-  if (!allowed) {
-    return allowed.error();
-  }
-  request.allow = std::move(*allowed);
+  TRY_ASSIGN(auto allowed, allowed_refusals(context));
+  request.allow = std::move(allowed);
   if (*without_hooks && command == RecoveryCommand::recover) {
     request.command = RecoveryCommand::recover_lite;
   }

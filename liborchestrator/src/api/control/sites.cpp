@@ -12,6 +12,7 @@
 #include "api/owning_cluster.hpp"
 #include "api/request_values.hpp"
 #include "configuration/text_file.hpp"
+#include "net/try.hpp"
 #include "shared/site_link.hpp"
 #include "topology/supervisor.hpp"
 #include "topology/text.hpp"
@@ -68,22 +69,20 @@ std::string site_token_name(const NamedSite& site) {
 }  // namespace
 
 asio::awaitable<Reply> describe_site(const ApiServices& services, RequestContext context) {
-  const auto site = named_site(Call(services), context);
-  if (!site) co_return site.error();
+  CO_TRY_ASSIGN(const auto site, named_site(Call(services), context));
   using enum topology::supervisor::SiteReading;
   auto state =
-      co_await site->supervisor->describe_site(site->id, query_value(context, "fresh") == "true" ? fresh : recent);
+      co_await site.supervisor->describe_site(site.id, query_value(context, "fresh") == "true" ? fresh : recent);
   co_return state ? Reply::data(std::move(*state)) : Reply::unavailable(state.error());
 }
 
 asio::awaitable<Reply> invite_site(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
-  const auto site = named_site(call, context);
-  if (!site) co_return site.error();
-  const auto name = site_token_name(*site);
+  CO_TRY_ASSIGN(const auto site, named_site(call, context));
+  const auto name = site_token_name(site);
   SiteLink link{.urls = own_urls(call, context),
                 .token = std::string(http::api_token_prefix) + name + "_" + new_random_text(),
-                .cluster = site->alias};
+                .cluster = site.alias};
   if (const auto& file = call.settings->ca_file; call.settings->uses_tls && !file.empty()) {
     link.authority = certificates_in(read_text_file(file, {.bytes = 1 << 20}).text);
   }
@@ -91,13 +90,13 @@ asio::awaitable<Reply> invite_site(const ApiServices& services, RequestContext c
   const ApiToken token{.name = name,
                        .digest = digest_of(link.token),
                        .role = http::UserRole::operator_,
-                       .clusters = re2::RE2::QuoteMeta(site->alias),
+                       .clusters = re2::RE2::QuoteMeta(site.alias),
                        .created_by = context.is_anonymous ? "" : "pair-sites",
                        .created_at = now,
                        .expires_at = now + std::chrono::days(36'500),
                        .restoration = services.restoration()};
   const auto stored = co_await services.operators.apply(
-      {state::PutKeyValue{api_token_row(token)}, audit_line(call, "invite-site", site->master, "token " + name)});
+      {state::PutKeyValue{api_token_row(token)}, audit_line(call, "invite-site", site.master, "token " + name)});
   if (!stored) co_return Reply::unconfirmed(stored.error());
   auto reply = Reply::done("The invitation contains a token");
   reply.report = R"({"Invitation":)" + json_text(boost::json::serialize(boost::json::value_from(link))) + "}";
@@ -107,35 +106,33 @@ asio::awaitable<Reply> invite_site(const ApiServices& services, RequestContext c
 
 asio::awaitable<Reply> pair_site(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
-  const auto site = named_site(call, context);
-  if (!site) co_return site.error();
+  CO_TRY_ASSIGN(const auto site, named_site(call, context));
   std::optional<topology::InstanceKey> address;
   if (const auto& text = query_value(context, "source"); !text.empty()) {
     const auto parsed = topology::parse_instance_key(text, call.settings->default_port);
     if (!parsed) co_return Reply::invalid("source: " + parsed.error().context);
     address = *parsed;
   }
-  if (const auto paired = co_await site->supervisor->pair_site(site->id, query_value(context, "invitation"), address);
+  if (const auto paired = co_await site.supervisor->pair_site(site.id, query_value(context, "invitation"), address);
       !paired) {
     co_return Reply::failure(ControlErrc::refused,
-                             std::format("Cannot pair {}: {}", site->alias, paired.error().context));
+                             std::format("Cannot pair {}: {}", site.alias, paired.error().context));
   }
-  co_await record_audit(services, audit_line(call, "pair-site", site->master, ""));
-  co_return Reply::done(site->alias + " is paired");
+  co_await record_audit(services, audit_line(call, "pair-site", site.master, ""));
+  co_return Reply::done(site.alias + " is paired");
 }
 
 asio::awaitable<Reply> unpair_site(const ApiServices& services, RequestContext context) {
   const Call call(services, context.user);
-  const auto site = named_site(call, context);
-  if (!site) co_return site.error();
-  if (const auto done = co_await site->supervisor->unpair_site(site->id); !done) {
+  CO_TRY_ASSIGN(const auto site, named_site(call, context));
+  if (const auto done = co_await site.supervisor->unpair_site(site.id); !done) {
     co_return Reply::failure(ControlErrc::refused,
-                             std::format("Cannot unpair {}: {}", site->alias, done.error().context));
+                             std::format("Cannot unpair {}: {}", site.alias, done.error().context));
   }
-  std::vector<state::Command> commands{state::DeleteKeyValue{std::string(api_token_rows) + site_token_name(*site)},
-                                       audit_line(call, "unpair-site", site->master, "")};
+  std::vector<state::Command> commands{state::DeleteKeyValue{std::string(api_token_rows) + site_token_name(site)},
+                                       audit_line(call, "unpair-site", site.master, "")};
   const auto revoked = co_await services.operators.apply(std::move(commands));
-  co_return revoked ? Reply::done(site->alias + " is no longer paired") : Reply::unconfirmed(revoked.error());
+  co_return revoked ? Reply::done(site.alias + " is no longer paired") : Reply::unconfirmed(revoked.error());
 }
 
 }  // namespace orchestrator::api::control

@@ -18,6 +18,7 @@
 #include "api/v3/login_routes.hpp"
 #include "api/v3/operation_routes.hpp"
 #include "http/problem.hpp"
+#include "net/try.hpp"
 #include "topology/text.hpp"
 #include "web/embedded_assets.hpp"
 #include "wire/write.hpp"
@@ -160,11 +161,8 @@ topology::Result<state::AuditQuery> audit_query(const api::ApiServices& services
     if (!context.clusters.empty()) query.cluster->name.clear();
   }
   if (const auto& name = api::query_value(context, "instance"); !name.empty()) {
-    const auto key = topology::parse_instance_key(name, services.settings()->default_port);
-    if (!key) {
-      return key.error();
-    }
-    query.instance = api::known_key(*key, services.fleet, *services.fleet.topology());
+    TRY_ASSIGN(const auto key, topology::parse_instance_key(name, services.settings()->default_port));
+    query.instance = api::known_key(key, services.fleet, *services.fleet.topology());
   }
   return query;
 }

@@ -213,8 +213,7 @@ asio::awaitable<Response> with_body_fields(const CommandRoute& action, const htt
       context.request.query[name] = is_text ? std::string(flag->get_string()) : json::serialize(*flag);
     }
   }
-  auto response = co_await http::call_handler(handler, std::move(context));
-  co_return response;
+  co_return co_await http::call_handler(handler, std::move(context));
 }
 
 asio::awaitable<Response> with_query_fields(const CommandRoute& route, const http::Handler& handler,

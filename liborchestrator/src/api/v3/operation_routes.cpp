@@ -136,8 +136,7 @@ boost::asio::awaitable<http::Response> run_cluster_operation(const api::ApiServi
   if (row == nullptr || !row->is_for_cluster()) {
     co_return http::problem(404, "There is no operation " + context.parameters["operation"] + " for a cluster");
   }
-  auto response = co_await run_operation(services, std::move(context));
-  co_return response;
+  co_return co_await run_operation(services, std::move(context));
 }
 
 }  // namespace

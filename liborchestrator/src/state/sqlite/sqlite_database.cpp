@@ -12,6 +12,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "net/try.hpp"
 #include "state/downgrade.hpp"
 #include "state/owned_file.hpp"
 #include "state/record_store.hpp"
@@ -159,12 +160,10 @@ class SqliteDatabase final : public Database {
 Result<void> SqliteDatabase::prepare() {
   if (sqlite3_db_readonly(connection_.getHandle(), "main") == 1) return make_error(Errc::read_only, file_);
   const int version = number_of(connection_, "PRAGMA user_version");
-  auto owner = check_owner(connection_, file_);
-  if (!owner) return owner;
+  TRY(check_owner(connection_, file_));
   set_modes();
   if (version > state_version) {
-    auto known = check_group_version();
-    if (!known) return known;
+    TRY(check_group_version());
     auto steps = downgrade_steps(Dialect::sqlite);
     for (auto& drop : drops_of_unknown_tables()) steps.push_back(std::move(drop));
     run_schema_steps(steps);
@@ -322,9 +321,8 @@ Result<std::unique_ptr<Database>> open_sqlite(const SqliteOptions& options) {
   std::string name = options.file;
   if (options.file.empty()) return make_error(Errc::cannot_open, "no file is named");
   if (options.file != in_memory) {
-    auto taken = OwnedFile::take(options.file);
-    if (!taken) return taken.error();
-    owned.emplace(std::move(*taken));
+    TRY_ASSIGN(auto taken, OwnedFile::take(options.file));
+    owned.emplace(std::move(taken));
     // An absolute name is never taken for ":memory:" or a "file:" URI.
     name = std::filesystem::canonical(options.file).string();
   }
@@ -332,8 +330,7 @@ Result<std::unique_ptr<Database>> open_sqlite(const SqliteOptions& options) {
     if (owned) finish_sqlite_replacement(name);
     SQLite::Database connection(name, SQLite::OPEN_READWRITE, static_cast<int>(options.lock_wait.count()));
     auto database = std::make_unique<SqliteDatabase>(options, name, std::move(owned), std::move(connection));
-    auto prepared = database->prepare();
-    if (!prepared) return prepared.error();
+    TRY(database->prepare());
     return std::unique_ptr<Database>(std::move(database));
   } catch (const SQLite::Exception& exception) {
     return error_from(options.file, exception);

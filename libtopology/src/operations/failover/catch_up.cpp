@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "net/try.hpp"
 #include "operations/failover/successor_search.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/following.hpp"
@@ -56,9 +57,7 @@ operations::Done catch_up_by_markers(ReplicaSession& successor, ReplicaSession& 
     if (!start || *start == end) {
       co_return start ? Result<void>() : start.error();
     }
-    if (const auto moved = co_await successor.role.follow(source.key(), *start); !moved) {
-      co_return moved;
-    }
+    CO_TRY(co_await successor.role.follow(source.key(), *start));
   }
   co_return co_await successor.waits.until_position(end);
 }
@@ -73,8 +72,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> catch_up(Failover& failove
       .step = Step::catch_up, .instance = successor.key(), .message = "replicating from " + from.to_string()};
   const auto running = context.show_running(Step::catch_up, entry.instance, entry.message);
   if (!successor.names_source(from)) {
-    const bool recorded = co_await context.begin(std::move(entry));
-    if (!recorded) {
+    if (!co_await context.begin(std::move(entry))) {
       successor.is_given_up = true;
       co_return std::nullopt;
     }

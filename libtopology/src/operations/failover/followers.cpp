@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/failover/promotion.hpp"
 #include "recovery/following.hpp"
 #include "recovery/master_history.hpp"
@@ -40,10 +41,7 @@ asio::awaitable<Result<BinlogCoordinates>> find_position(Failover& failover, con
     co_return make_error(Errc::unsupported,
                          "it is stopped or delayed, and has no GTIDs by which to follow " + successor);
   }
-  const auto applied = co_await replica.waits.apply_received(OnStall::give_way);
-  if (!applied) {
-    co_return applied.error();
-  }
+  CO_TRY(co_await replica.waits.apply_received(OnStall::give_way));
   const auto end_of = [&](const Contender& server) {
     const auto* channel = source_channel(server.state, failover.lost);
     const bool has_ended = channel != nullptr && is_from(*channel, failover.lost) &&
@@ -60,8 +58,7 @@ asio::awaitable<Result<BinlogCoordinates>> find_position(Failover& failover, con
     co_return make_error(Errc::unsupported, "it is not at exactly the position of " + successor +
                                                 ", and neither GTID nor Pseudo-GTID can tell where to continue");
   }
-  const auto matched = co_await replica.role.match(master.replica->key());
-  co_return matched;
+  co_return co_await replica.role.match(master.replica->key());
 }
 
 // The replica has been reported as lost. It must not follow the old master if that returns.

@@ -39,8 +39,7 @@ std::string describe_unrevoked(const Failover& failover, const std::vector<Conte
 
 boost::asio::awaitable<std::optional<CertificateEvidence>> freeze_replicas(Failover& failover) {
   JournalEntry entry{.step = Step::freeze, .message = "stopping the receivers of the replicas"};
-  const bool recorded = co_await failover.context.begin(std::move(entry));
-  if (!recorded) {
+  if (!co_await failover.context.begin(std::move(entry))) {
     co_return std::nullopt;
   }
   CertificateEvidence evidence;

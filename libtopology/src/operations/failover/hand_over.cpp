@@ -177,8 +177,7 @@ HandOver::Task HandOver::report_connections() {
 asio::awaitable<bool> hand_over(Failover& failover, NewMaster& master) {
   const auto executor = co_await asio::this_coro::executor;
   HandOver phase(executor, failover, master);
-  const bool is_promoted = co_await phase.run();
-  co_return is_promoted;
+  co_return co_await phase.run();
 }
 
 }  // namespace topology::recovery

@@ -10,6 +10,7 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
+#include "net/try.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "operations/failover/replica_sessions.hpp"
 #include "recovery/following.hpp"
@@ -113,8 +114,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::save_evidence() {
     co_return false;
   }
   JournalEntry entry{.step = Step::save_evidence, .instance = failure_.lost.key, .message = failure_.evidence};
-  const bool saved = co_await replicas_.save_evidence(std::move(entry));
-  co_return saved;
+  co_return co_await replicas_.save_evidence(std::move(entry));
 }
 
 asio::awaitable<bool> IntermediateMasterRecovery::ask_hooks() {
@@ -131,14 +131,12 @@ asio::awaitable<bool> IntermediateMasterRecovery::ask_hooks() {
       servers_.renew(options_.renew);
       replicas_.renew(options_.renew);
       replicas_.release_moved([](const ReplicaSession&) { return true; });
-      const bool saved = co_await save_evidence();
-      if (!saved) {
+      if (!co_await save_evidence()) {
         co_return false;
       }
     }
   }
-  const bool is_dead = co_await context_.is_still_dead();
-  co_return is_dead;
+  co_return co_await context_.is_still_dead();
 }
 
 asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
@@ -167,8 +165,7 @@ asio::awaitable<bool> IntermediateMasterRecovery::choose_sources() {
     co_return false;
   }
   JournalEntry entry{.step = Step::repoint, .message = "moving " + (moves.empty() ? "nobody more" : moves)};
-  const bool recorded = co_await context_.begin(std::move(entry));
-  co_return recorded;
+  co_return co_await context_.begin(std::move(entry));
 }
 
 NewSource IntermediateMasterRecovery::next_source(const Move& move) const {
@@ -232,10 +229,7 @@ asio::awaitable<Result<BinlogCoordinates>> IntermediateMasterRecovery::find_coor
   if (!replica.is_applying()) {
     co_return make_error(Errc::unsupported, "it is stopped or delayed, and has no GTIDs; move it with relocate");
   }
-  const auto applied = co_await replica.waits.apply_received(keep_waiting);
-  if (!applied) {
-    co_return applied.error();
-  }
+  CO_TRY(co_await replica.waits.apply_received(keep_waiting));
   for (;;) {
     auto matched = co_await match(replica, move.source);
     if (matched || !redirect(move, matched.error().context)) {
@@ -364,8 +358,7 @@ void IntermediateMasterRecovery::sum_up() {
 }
 
 asio::awaitable<RecoveryReport> IntermediateMasterRecovery::run() {
-  const bool claimed = co_await claim();
-  if (!claimed) {
+  if (!co_await claim()) {
     co_return std::move(report_);
   }
   bool goes_on = co_await save_evidence();
@@ -395,8 +388,7 @@ asio::awaitable<RecoveryReport> recover_intermediate_master(IntermediateMasterFa
                                                             Ports ports) {
   const auto executor = co_await asio::this_coro::executor;
   IntermediateMasterRecovery recovery(executor, std::move(failure), std::move(options), ports);
-  auto report = co_await recovery.run();
-  co_return report;
+  co_return co_await recovery.run();
 }
 
 }  // namespace topology::recovery

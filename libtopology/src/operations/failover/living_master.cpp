@@ -125,8 +125,7 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
                         "--accept-data-loss gives that up");
     co_return false;
   }
-  const bool can_be_replaced = co_await has_successor();
-  if (!can_be_replaced) {
+  if (!co_await has_successor()) {
     co_return false;
   }
   JournalEntry entry{
@@ -138,12 +137,10 @@ asio::awaitable<bool> LivingMaster::close(std::function<asio::awaitable<bool>()>
   if (is_read_only) {
     entry.facts.emplace_back(read_only_fact, "1");
   }
-  const bool recorded = co_await context_.begin(std::move(entry));
-  if (!recorded) {
+  if (!co_await context_.begin(std::move(entry))) {
     co_return false;
   }
-  const bool has_lease = co_await context_.may_act();
-  if (!has_lease) {
+  if (!co_await context_.may_act()) {
     co_return false;
   }
   (*control)->hold_lease([&context = context_] { return context.may_act(); });
@@ -175,8 +172,7 @@ asio::awaitable<void> LivingMaster::reopen(std::vector<InstanceKey> writers) {
   if (!is_closed_) {
     co_return;
   }
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
+  if (!co_await context_.may_act()) {
     co_return;
   }
   const auto begun = steady_clock::now();

@@ -25,16 +25,14 @@ struct Replacement {
 // Returns nothing if no replica has taken the master's place.
 asio::awaitable<std::optional<Replacement>> fail_over(Failover& failover, LivingMaster& old_master) {
   using Next = PromotionResult::Next;
-  const bool is_prepared = co_await prepare_failover(failover);
-  if (!is_prepared) {
+  if (!co_await prepare_failover(failover)) {
     co_return std::nullopt;
   }
   CertificateEvidence evidence;
   PromotionResult promoted{Next::choose};
   if (failover.interrupted.promoted.empty()) {
     if (failover.failure.may_live) {
-      const bool may_replace = co_await fence_old_master(failover, old_master);
-      if (!may_replace) {
+      if (!co_await fence_old_master(failover, old_master)) {
         co_return std::nullopt;
       }
     }
@@ -57,8 +55,7 @@ asio::awaitable<std::optional<Replacement>> fail_over(Failover& failover, Living
   if (promoted.next == Next::stop) {
     co_return std::nullopt;
   }
-  const bool is_in_service = co_await hand_over(failover, promoted.master);
-  if (!is_in_service) {
+  if (!co_await hand_over(failover, promoted.master)) {
     co_return std::nullopt;
   }
   co_return Replacement{std::move(promoted.master), std::move(evidence)};
@@ -130,8 +127,7 @@ asio::awaitable<RecoveryReport> recover_master(MasterFailure failure, RecoveryOp
 
   auto claiming =
       context.claim(failure.journal.empty() ? Start::anew : Start::resumed, [&replicas] { return replicas.open(); });
-  const bool is_claimed = co_await std::move(claiming);
-  if (!is_claimed) {
+  if (!co_await std::move(claiming)) {
     co_return std::move(context.report);
   }
   auto replacement = co_await fail_over(failover, old_master);

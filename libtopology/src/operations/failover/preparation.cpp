@@ -94,8 +94,7 @@ boost::asio::awaitable<bool> run_pre_failover_hooks(Failover& failover) {
       co_return false;
     }
     auto entry = evidence_of(failover.failure);  // the entry also names the new sessions
-    const bool saved = co_await failover.replicas.save_evidence(std::move(entry));
-    if (!saved) {
+    if (!co_await failover.replicas.save_evidence(std::move(entry))) {
       co_return false;
     }
   }
@@ -138,8 +137,7 @@ boost::asio::awaitable<bool> prepare_failover(Failover& failover) {
   if (!saved || failover.interrupted.has_begun) {
     co_return saved;
   }
-  const bool agreed = co_await run_pre_failover_hooks(failover);
-  co_return agreed;
+  co_return co_await run_pre_failover_hooks(failover);
 }
 
 }  // namespace topology::recovery

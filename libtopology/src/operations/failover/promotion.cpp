@@ -13,6 +13,7 @@
 #include "core/message_text.hpp"
 #include "core/pause.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 #include "recovery/doubt.hpp"
 #include "recovery/following.hpp"
@@ -97,9 +98,7 @@ asio::awaitable<Result<void>> prepare_promotion(Failover& failover, NewMaster& m
   auto semi_sync_replicas = plan_semi_sync_replicas(failover, master);
   const auto count = static_cast<std::uint32_t>(semi_sync_replicas.size());
   co_await configure_semi_sync(failover, master, count);
-  if (const auto is_protected = check_semi_sync(failover, master); !is_protected) {
-    co_return is_protected;
-  }
+  CO_TRY(check_semi_sync(failover, master));
   if (master.start.empty()) {
     master.start = co_await successor.role.log_position();
   }
@@ -180,8 +179,7 @@ asio::awaitable<PromotionResult> promote(Failover& failover, ChosenReplica chose
         is_from(*channel, failover.lost) && master.as_replica.state.read_only && failover.interrupted.promoted.empty();
     entry.facts.emplace_back("applied", is_exact ? channel->exec_coordinates.to_string() : "");
   }
-  const bool recorded = co_await failover.context.begin(std::move(entry));
-  if (!recorded) {
+  if (!co_await failover.context.begin(std::move(entry))) {
     co_return PromotionResult();
   }
   NewMaster::Beginning beginning{steady_clock::now(), std::move(replicas)};
@@ -202,8 +200,7 @@ asio::awaitable<bool> finish_promotion(Failover& failover, NewMaster& master) {
   }
   const auto running = failover.context.show_running(Step::promote, master.replica->key(), "making it the master");
   auto done = co_await allow_writes(failover, master);
-  const bool is_master = co_await conclude_promotion(failover, master, *beginning, std::move(done));
-  co_return is_master;
+  co_return co_await conclude_promotion(failover, master, *beginning, std::move(done));
 }
 
 bool is_writer(const Failover& failover, const NewMaster& master) {

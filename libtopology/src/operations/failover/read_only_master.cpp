@@ -142,8 +142,7 @@ asio::awaitable<bool> MasterOpening::look() {
 asio::awaitable<bool> MasterOpening::open() {
   if (!is_open_) {
     JournalEntry entry{.step = Step::promote, .instance = master_.key, .message = "opening it for writes again"};
-    const bool allowed = co_await context_.begin(std::move(entry));
-    if (!allowed) {
+    if (!co_await context_.begin(std::move(entry))) {
       co_return false;
     }
     const auto begun = steady_clock::now();
@@ -179,8 +178,7 @@ asio::awaitable<bool> MasterOpening::open() {
 
 asio::awaitable<RecoveryReport> MasterOpening::run() {
   const auto nothing = []() -> Task { co_return; };
-  const bool claimed = co_await context_.claim(RecoveryContext::Start::anew, nothing);
-  if (!claimed) {
+  if (!co_await context_.claim(RecoveryContext::Start::anew, nothing)) {
     co_return std::move(context_.report);
   }
   bool goes_on = co_await prepare();
@@ -202,8 +200,7 @@ asio::awaitable<RecoveryReport> MasterOpening::run() {
 asio::awaitable<RecoveryReport> open_master(ReadOnlyMaster master, RecoveryOptions options, Ports ports) {
   const auto executor = co_await asio::this_coro::executor;
   MasterOpening opening(executor, std::move(master), options, ports);
-  auto report = co_await opening.run();
-  co_return report;
+  co_return co_await opening.run();
 }
 
 }  // namespace topology::recovery

@@ -70,8 +70,7 @@ asio::awaitable<bool> RecoveryContext::begin(JournalEntry entry, std::vector<ope
     failed(step, begun, instance, "cannot be recorded: " + recorded.error().message());
     co_return false;
   }
-  const bool allowed = co_await may_act();
-  co_return allowed;
+  co_return co_await may_act();
 }
 
 asio::awaitable<bool> RecoveryContext::may_act() {
@@ -170,8 +169,7 @@ asio::awaitable<void> RecoveryContext::finish() {
   if (is_left_) {
     co_return;
   }
-  const bool ended = co_await end_claim();
-  if (!ended) {
+  if (!co_await end_claim()) {
     co_return;
   }
   const auto begun = Clock::now();

@@ -138,8 +138,7 @@ asio::awaitable<void> ReplicaConnection::find_partial_transaction() {
       channel()->exec_coordinates == channel()->read_coordinates) {
     co_return;
   }
-  const bool is_partial = co_await operations::ends_in_partial_transaction(context_.engine, server_, before_.channel);
-  if (is_partial) {
+  if (co_await operations::ends_in_partial_transaction(context_.engine, server_, before_.channel)) {
     partial_end_ = channel()->read_coordinates;
     take_state();
   }
@@ -276,8 +275,7 @@ asio::awaitable<void> ReplicaConnection::open() {
     trial_login_ = found ? TrialLogin::start(executor_, server_, *known.credentials) : nullptr;
   }
   if (is_mariadb && may_wait_for_replicas(*candidate_.instance)) {
-    const auto read = co_await server_.read();
-    if (read) {
+    if (co_await server_.read()) {
       co_await server_.read_log_start();  // which asks only while it has a semi-sync replica
     }
   } else if (is_mariadb) {

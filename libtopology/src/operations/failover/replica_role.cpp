@@ -7,6 +7,7 @@
 #include "control/control_statements.hpp"
 #include "control/slave_position.hpp"
 #include "core/gtid_list.hpp"
+#include "net/try.hpp"
 #include "operations/failover/replica_session.hpp"
 
 namespace topology::recovery {
@@ -25,12 +26,10 @@ ReplicaRole::Done ReplicaRole::make_writable() {
 
 ReplicaRole::Done ReplicaRole::make_read_only() {
   auto fencing = replica_.change(mysql::SetWriteAccess{mysql::WriteAccess::super_read_only});
-  const auto done = co_await std::move(fencing);
-  if (done) {
-    replica_.set_being_promoted(false);
-    replica_.take_state();
-  }
-  co_return done;
+  CO_TRY(co_await std::move(fencing));
+  replica_.set_being_promoted(false);
+  replica_.take_state();
+  co_return Result<void>();
 }
 
 // Any change of the source updates the position: see mysql::with_slave_position().
@@ -47,8 +46,7 @@ ReplicaRole::Done ReplicaRole::update_slave_position() {
   }
   auto same = operations::change_of_source(server_.prior, replica_.channel()->source);
   same.threads = mysql::ThreadsAfterChange::none;
-  const auto done = co_await replica_.change(std::move(same));
-  co_return done;
+  co_return co_await replica_.change(std::move(same));
 }
 
 boost::asio::awaitable<BinlogCoordinates> ReplicaRole::log_position() {
@@ -114,10 +112,7 @@ boost::asio::awaitable<Result<BinlogCoordinates>> ReplicaRole::match(InstanceKey
   if (!turn) {
     co_return turn.error();
   }
-  const auto marker = co_await find_last_marker(**turn, std::move(end), replica_.options().pseudo_gtid);
-  if (!marker) {
-    co_return marker.error();
-  }
+  CO_TRY_ASSIGN(const auto marker, co_await find_last_marker(**turn, std::move(end), replica_.options().pseudo_gtid));
   auto options = replica_.options().connect_options(source);
   const auto deadline = std::chrono::steady_clock::now() + replica_.options().statement_timeout;
   const auto executor = co_await boost::asio::this_coro::executor;
@@ -125,8 +120,7 @@ boost::asio::awaitable<Result<BinlogCoordinates>> ReplicaRole::match(InstanceKey
   if (!target) {
     co_return target.error();
   }
-  const auto matched = co_await match_marker(**target, *marker, replica_.options().pseudo_gtid);
-  co_return matched;
+  co_return co_await match_marker(**target, marker, replica_.options().pseudo_gtid);
 }
 
 ReplicaRole::Done ReplicaRole::follow(InstanceKey source, std::optional<BinlogCoordinates> coordinates) {
@@ -182,10 +176,8 @@ ReplicaRole::Done ReplicaRole::follow(InstanceKey source, std::optional<BinlogCo
   // Whether or not it gets its role as a source back, it follows.
   const auto restored = co_await threads_.restore_semi_sync();
   semi_sync_error_ = restored ? "" : restored.error().message();
-  if (done) {
-    done = co_await verify_following(source, rollback);
-  }
-  co_return done;
+  CO_TRY(done);
+  co_return co_await verify_following(source, rollback);
 }
 
 ReplicaRole::Done ReplicaRole::detach() {
@@ -200,11 +192,8 @@ ReplicaRole::Done ReplicaRole::detach() {
   if (!(replica_.is_frozen() || replica_.has_failed_to_freeze()) || (!replica_.is_applying() && !is_drained)) {
     co_return make_error(Errc::canceled, replica_.key().to_string() + ": what it has received is not being applied");
   }
-  auto done = co_await server_.ask(&mysql::ServerControl::wait_until_applied, received);
-  if (done) {
-    done = co_await replica_.change(std::move(nowhere));
-  }
-  co_return done;
+  CO_TRY(co_await server_.ask(&mysql::ServerControl::wait_until_applied, received));
+  co_return co_await replica_.change(std::move(nowhere));
 }
 
 }  // namespace topology::recovery

@@ -214,8 +214,7 @@ operations::Done ReplicaSessions::await_account_check(ReplicaSession& candidate)
     if (other == nullptr || !all_[at]->is_usable() || all_[at]->channel() == nullptr) {
       continue;
     }
-    const auto accepted = co_await other->outcome(uses_tls);
-    if (accepted) {
+    if (co_await other->outcome(uses_tls)) {
       candidate.renew([](Contender& each) {
         each.second_choice = "it refuses the replication account, so the other replicas could not follow it";
       });
@@ -260,8 +259,7 @@ asio::awaitable<void> ReplicaSessions::thaw(ReplicaSession& replica) {
 }
 
 asio::awaitable<void> ReplicaSessions::thaw() {
-  const bool allowed = co_await context_.may_act();
-  if (!allowed) {
+  if (!co_await context_.may_act()) {
     co_return;
   }
   co_await refresh();

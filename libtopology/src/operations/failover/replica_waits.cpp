@@ -8,6 +8,7 @@
 #include "core/message_text.hpp"
 #include "engine/configured_account.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/failover/replica_session.hpp"
 #include "recovery/ranking.hpp"
 
@@ -113,15 +114,11 @@ ReplicaWaits::Done ReplicaWaits::until_applied(TransactionSet transactions, OnSt
 }
 
 ReplicaWaits::Done ReplicaWaits::until_position(BinlogCoordinates position) {
-  auto done = co_await threads_.suspend_semi_sync();
-  if (done) {
-    done = co_await replica_.change(mysql::StartThreads{server_.prior.channel});
-  }
-  if (done) {
-    until_ = std::move(position);
-    done = co_await wait(std::nullopt, OnStall::keep_waiting);
-    until_.reset();
-  }
+  CO_TRY(co_await threads_.suspend_semi_sync());
+  CO_TRY(co_await replica_.change(mysql::StartThreads{server_.prior.channel}));
+  until_ = std::move(position);
+  auto done = co_await wait(std::nullopt, OnStall::keep_waiting);
+  until_.reset();
   co_return done;
 }
 
@@ -161,11 +158,10 @@ ReplicaWaits::Done ReplicaWaits::apply_received(OnStall on_stall) {
   }
   if (by_gtids && applies && state.executed.contains(state.received)) {
     replica_.end_stall();
-    co_return done;
+    co_return Result<void>();
   }
   auto received = by_gtids ? std::optional(replica_.candidate().state.received) : std::nullopt;
-  done = co_await wait(std::move(received), on_stall);
-  co_return done;
+  co_return co_await wait(std::move(received), on_stall);
 }
 
 ReplicaWaits::Done ReplicaWaits::catch_up(InstanceKey source, TransactionSet transactions) {
@@ -184,9 +180,7 @@ ReplicaWaits::Done ReplicaWaits::catch_up(InstanceKey source, TransactionSet tra
   }
   done = co_await until_applied(transactions, OnStall::give_way_if_slow);
   if (!done && replica_.is_usable()) {
-    const bool is_renewed =
-        co_await operations::renew_password(replica_.context().engine, server_, server_.prior.channel);
-    if (is_renewed) {
+    if (co_await operations::renew_password(replica_.context().engine, server_, server_.prior.channel)) {
       done = co_await until_applied(std::move(transactions), OnStall::give_way_if_slow);
     }
   }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "control/control_statements.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/failover/successor_search.hpp"
 #include "operations/functions.hpp"
@@ -50,11 +51,8 @@ asio::awaitable<Result<void>> check_offset(mysql::ServerControl& donor, BinlogCo
   const auto mismatch = operations::refusal("its binary logs have no transaction that begins at {}", end);
   if (donor.version().is_mariadb()) {
     auto question = format("SELECT BINLOG_GTID_POS({}, {})", mysql::quoted(end.file), end.position);
-    const auto rows = co_await donor.select(question, question, deadline);
-    if (!rows) {
-      co_return rows.error();
-    }
-    const auto text = rows->empty() ? std::nullopt : rows->row(0).get(std::size_t{0});
+    CO_TRY_ASSIGN(const auto rows, co_await donor.select(question, question, deadline));
+    const auto text = rows.empty() ? std::nullopt : rows.row(0).get(std::size_t{0});
     const auto before = TransactionSet::parse(Flavour::mariadb, text.value_or(""));
     co_return text && before && applied.contains(*before) ? Result<void>() : mismatch;
   }
@@ -130,8 +128,7 @@ asio::awaitable<Result<void>> DonorRescue::fetch(BinlogCoordinates end, steady_c
   JournalEntry entry{.step = Step::catch_up, .instance = successor_.key()};
   entry.message = format("replicating from donor {}", donor);
   entry.facts.emplace_back(donor_fact, donor.to_string());
-  const bool recorded = co_await context_.begin(std::move(entry));
-  if (!recorded) {
+  if (!co_await context_.begin(std::move(entry))) {
     co_return done;
   }
   auto all = has_.united(*wanted);

@@ -108,8 +108,7 @@ boost::asio::awaitable<PromotionResult> resume_promotion(Failover& failover) {
     co_return PromotionResult{Next::choose, std::move(master)};
   }
   ChosenReplica chosen{&successor, master.transactions};
-  auto result = co_await promote(failover, std::move(chosen));
-  co_return result;
+  co_return co_await promote(failover, std::move(chosen));
 }
 
 }  // namespace topology::recovery

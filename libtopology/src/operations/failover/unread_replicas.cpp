@@ -62,8 +62,7 @@ boost::asio::awaitable<void> read_slow_replica(Failover& failover, ReplicaSessio
   JournalEntry entry{.step = Step::save_evidence, .instance = replica.key(), .message = "it has answered late"};
   replica.add_evidence(entry);
   std::vector<operations::Server*> servers{&replica.server()};
-  const bool recorded = co_await failover.context.begin(std::move(entry), std::move(servers));
-  if (recorded) {
+  if (co_await failover.context.begin(std::move(entry), std::move(servers))) {
     co_await failover.replicas.freeze(replica, failover.policy);
   }
 }

@@ -3,6 +3,7 @@
 
 #include "engine/acknowledgements.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/outside_channel.hpp"
 
@@ -46,10 +47,7 @@ boost::asio::awaitable<Result<Attachment>> plan_channel(Operation& operation, Se
   }
   auto& change = planned->change;
   if (!change.credentials) {
-    const auto found = co_await use_configured_account(operation, server, master, change);
-    if (!found) {
-      co_return found.error();
-    }
+    CO_TRY(co_await use_configured_account(operation, server, master, change));
   }
   if (const auto* own = server.state.channel(change.channel)) {
     change.tls = change.tls.value_or(own->tls);
@@ -68,81 +66,59 @@ Done remove_copied_channels(Operation& operation, Server& server, Server& master
   for (const auto& channel : server.state.outside_channels) {
     changes.emplace_back(mysql::ChangeOutsideChannel{mysql::ForgetSource{channel.name}});
   }
-  auto done = Result<void>();
-  for (std::size_t at = 0; done && at < changes.size(); ++at) {
-    done = co_await operation.attempt(server, changes[at]);
+  for (std::size_t at = 0; at < changes.size(); ++at) {
+    CO_TRY(co_await operation.attempt(server, changes[at]));
   }
   const std::function<bool(const ServerState&)> has_caught_up = [&](const ServerState&) {
     return transactions_of(master).contains(transactions_of(server));
   };
-  if (done) {
-    const auto deadline = Clock::now() + operation.options.catch_up_timeout;
-    const auto waited = co_await await_state(operation, master, has_caught_up, deadline);
-    done = waited ? done : waited.error();
-  }
-  co_return done;
+  const auto deadline = Clock::now() + operation.options.catch_up_timeout;
+  const auto waited = co_await await_state(operation, master, has_caught_up, deadline);
+  CO_TRY(waited);
+  co_return Result<void>();
 }
 
 }  // namespace
 
 // It may have come back writable, and the comparison shows whether its own transactions are gone.
 Done attach_rebuilt(Operation& operation, Server& server, Server& master, Attachment attachment) {
-  auto done = co_await operation.fence(server);
-  if (done) {
-    done = co_await server.read();
-  }
+  CO_TRY(co_await operation.fence(server));
+  CO_TRY(co_await server.read());
   // The clone of a replica has its channel, but not its relay logs.
-  if (done && operation.request.donor && !server.state.channels.empty() &&
+  if (operation.request.donor && !server.state.channels.empty() &&
       !is_started(server.state.channels.front().sql_thread)) {
     Changes forget{mysql::StopThreads{server.state.channels.front().name},
                    mysql::ForgetSource{server.state.channels.front().name}};
-    done = co_await operation.commit(server, std::move(forget));
+    CO_TRY(co_await operation.commit(server, std::move(forget)));
   }
-  if (done && !server.state.outside_channels.empty()) {
-    done = co_await remove_copied_channels(operation, server, master);
+  if (!server.state.outside_channels.empty()) {
+    CO_TRY(co_await remove_copied_channels(operation, server, master));
   }
-  if (done) {
-    done = co_await compare_masters(operation, server, master);
-  }
-  if (done) {
-    done = co_await attach(operation, server, std::move(attachment));
-  }
-  if (done) {
-    co_await release_source(operation, server, master);
-  }
-  co_return done;
+  CO_TRY(co_await compare_masters(operation, server, master));
+  CO_TRY(co_await attach(operation, server, std::move(attachment)));
+  co_await release_source(operation, server, master);
+  co_return Result<void>();
 }
 
 Done attach_to_source(Operation& operation, Server& master, Server& donor, OutsideSource source) {
-  auto done = co_await operation.fence(master);
-  if (done) {
-    done = co_await master.read();
-  }
+  CO_TRY(co_await operation.fence(master));
+  CO_TRY(co_await master.read());
   Changes changes(master.state.semi_sync.master_enabled ? 1 : 0, mysql::SemiSyncSource());
   for (const auto& channel : master.state.channels) {
     changes.emplace_back(mysql::StopThreads{channel.name});
     changes.emplace_back(mysql::ForgetSource{channel.name});
   }
-  if (done && !changes.empty()) {
-    done = co_await operation.commit(master, std::move(changes));
+  if (!changes.empty()) {
+    CO_TRY(co_await operation.commit(master, std::move(changes)));
   }
-  if (done && !master.state.outside_channels.empty()) {
-    done = co_await remove_copied_channels(operation, master, donor);
+  if (!master.state.outside_channels.empty()) {
+    CO_TRY(co_await remove_copied_channels(operation, master, donor));
   }
-  if (done) {
-    done = co_await compare_masters(operation, master, donor);
-  }
+  CO_TRY(co_await compare_masters(operation, master, donor));
   source.defect.clear();
-  if (done) {
-    done = co_await store_declaration(operation, master, source);
-  }
-  if (done) {
-    done = co_await create_outside_channel(operation, master, source);
-  }
-  if (done) {
-    done = co_await await_source(operation, master, source.server);
-  }
-  co_return done;
+  CO_TRY(co_await store_declaration(operation, master, source));
+  CO_TRY(co_await create_outside_channel(operation, master, source));
+  co_return co_await await_source(operation, master, source.server);
 }
 
 Done restore_channel(Operation& operation, Server& server, const ServerState& before,
@@ -169,15 +145,14 @@ Done restore_channel(Operation& operation, Server& server, const ServerState& be
   }
   std::ranges::move(mysql::start_as_before(channel), std::back_inserter(changes));
   server.approved_source = &operation.source_of(channel);
-  auto done = co_await operation.fence(server);
-  if (done) {
-    done = co_await operation.commit(server, changes);
-  }
-  if (done && channel.is_replicating()) {
-    done = co_await verify_receiving(operation, server, channel.name);
+  CO_TRY(co_await operation.fence(server));
+  CO_TRY(co_await operation.commit(server, changes));
+  if (channel.is_replicating()) {
+    auto done = co_await verify_receiving(operation, server, channel.name);
     co_await release_sources(operation, server, changes);
+    CO_TRY(done);
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace topology::operations

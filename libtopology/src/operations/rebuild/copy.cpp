@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "engine/guards.hpp"
 #include "engine/server_queries.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/moves.hpp"
 #include "operations/rebuild/copy_checks.hpp"
@@ -75,28 +76,25 @@ boost::asio::awaitable<void> accept_new_uuid(Server& server) {
 }  // namespace
 
 Done check_donor(Operation& operation, Server& server, Server& master, Server& donor) {
-  auto done = co_await donor.read();
-  if (done && &donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
-    done = refusal("the donor {} is not another replica of {}", donor.key(), master.key());
+  CO_TRY(co_await donor.read());
+  if (&donor != &master && (&donor == &server || channel_from(operation, donor, master) == nullptr)) {
+    co_return refusal("the donor {} is not another replica of {}", donor.key(), master.key());
   }
-  if (const auto doubt = recovery::doubt_about_data(described(operation, donor)); done && !doubt.empty()) {
-    done = operation.refuse(Refusal::errant_transactions, "the donor {} {}", donor.key(), doubt);
+  if (const auto doubt = recovery::doubt_about_data(described(operation, donor)); !doubt.empty()) {
+    CO_TRY(operation.refuse(Refusal::errant_transactions, "the donor {} {}", donor.key(), doubt));
   }
-  if (done && &donor != &master) {
-    auto data = transactions_of(donor);
-    done = co_await check_skipped_transactions(operation, server, master, std::move(data));
-    done = done ? done : explained(done.error(), "the donor {} is behind {}", donor.key(), master.key());
+  if (&donor != &master) {
+    const auto checked = co_await check_skipped_transactions(operation, server, master, transactions_of(donor));
+    CO_TRY(explained(checked, "the donor {} is behind {}", donor.key(), master.key()));
   }
-  if (done) {
-    done = co_await check_commits_complete(donor);
-  }
-  if (done && !operation.options.rebuilds_by_hook) {
-    done = co_await check_clone(server, donor);
-    if (const auto host = source_change(operation, "", donor).source.hostname; done && host.contains(':')) {
-      done = refusal("CLONE takes no IPv6 address; give {} a host name", donor.key());
+  CO_TRY(co_await check_commits_complete(donor));
+  if (!operation.options.rebuilds_by_hook) {
+    CO_TRY(co_await check_clone(server, donor));
+    if (source_change(operation, "", donor).source.hostname.contains(':')) {
+      co_return refusal("CLONE takes no IPv6 address; give {} a host name", donor.key());
     }
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 Error copy_hook_failure(const std::string& failure, std::string_view output) {

@@ -10,6 +10,7 @@
 #include "core/pause.hpp"
 #include "engine/server_queries.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
@@ -28,11 +29,8 @@ std::uint64_t counter_of(const mysql::ResultSet& status, std::string_view suffix
 
 boost::asio::awaitable<Result<std::string>> grant_to_own_account(Server& server, std::string_view privilege) {
   const std::string question = "SELECT CURRENT_USER()";
-  const auto account = co_await select_rows(server, question);
-  if (!account) {
-    co_return account.error();
-  }
-  co_return mysql::grant_text(privilege, account->row(0).text(std::size_t{0}));
+  CO_TRY_ASSIGN(const auto account, co_await select_rows(server, question));
+  co_return mysql::grant_text(privilege, account.row(0).text(std::size_t{0}));
 }
 
 // Adds what the server lacks for CLONE to `lacks`, and returns the account's grants.
@@ -61,12 +59,9 @@ boost::asio::awaitable<Result<mysql::ResultSet>> check_clone_plugin(Server& serv
   }
   if (!grants->empty() && !mysql::has_privilege(*grants, privilege) &&
       !mysql::has_privilege(*grants, "ALL PRIVILEGES")) {
-    const auto grant = co_await grant_to_own_account(server, privilege);
-    if (!grant) {
-      co_return grant.error();
-    }
+    CO_TRY_ASSIGN(const auto grant, co_await grant_to_own_account(server, privilege));
     missing.push_back(format("the topology account lacks {}", privilege));
-    statements.push_back(*grant);
+    statements.push_back(grant);
   }
   if (!missing.empty()) {
     lacks.push_back(format("{} on {}; run \"{}\" there", join(missing, " and "), server.key(),
@@ -92,13 +87,10 @@ Done check_table_list(Server& donor, const mysql::ResultSet& grants) {
   if (grants.empty() || mysql::sees_all_tables(grants)) {  // only a model has no rows
     co_return Result<void>();
   }
-  const auto grant = co_await grant_to_own_account(donor, mysql::table_list_privilege);
-  if (!grant) {
-    co_return grant.error();
-  }
+  CO_TRY_ASSIGN(const auto grant, co_await grant_to_own_account(donor, mysql::table_list_privilege));
   co_return refusal(
       "CLONE copies only InnoDB tables, and the topology account cannot list the tables of {}; run on the master: {}",
-      donor.key(), *grant);
+      donor.key(), grant);
 }
 
 Done check_undo_files(Server& donor) {
@@ -133,8 +125,7 @@ Done check_empty(Operation& operation, Server& server) {
   if (!server.state.channels.empty() || !operation.replicas_of(server.key()).empty()) {
     co_return refusal("it has {}", server.state.channels.empty() ? "replicas" : "a source");
   }
-  const auto done = co_await check_has_no_data(server);
-  co_return done;
+  co_return co_await check_has_no_data(server);
 }
 
 Done check_has_no_data(Server& server) {
@@ -165,12 +156,9 @@ Done check_commits_complete(Server& donor) {
   const auto question = mysql::waiting_commits_query();
   std::optional<std::uint64_t> acknowledged_before;
   for (int readings = 0; readings < 2 || Clock::now() < deadline; ++readings) {
-    const auto status = co_await select_rows(donor, question);
-    if (!status) {
-      co_return status.error();
-    }
-    const auto acknowledged = counter_of(*status, "_yes_tx");
-    if (counter_of(*status, "_wait_sessions") == 0 || acknowledged != acknowledged_before.value_or(acknowledged)) {
+    CO_TRY_ASSIGN(const auto status, co_await select_rows(donor, question));
+    const auto acknowledged = counter_of(status, "_yes_tx");
+    if (counter_of(status, "_wait_sessions") == 0 || acknowledged != acknowledged_before.value_or(acknowledged)) {
       co_return Result<void>();
     }
     acknowledged_before = acknowledged;
@@ -203,17 +191,10 @@ Done check_clone(Server& server, Server& donor) {
   if (!lacks.empty()) {
     co_return refusal("{}; or set RebuildProcesses", join(lacks, "; "));
   }
-  auto done = co_await check_clone_settings(server, donor);
-  if (done) {
-    done = co_await check_table_list(donor, *grants);
-  }
-  if (done) {
-    done = co_await check_storage_engines(donor);
-  }
-  if (done) {
-    done = co_await check_undo_files(donor);
-  }
-  co_return done;
+  CO_TRY(co_await check_clone_settings(server, donor));
+  CO_TRY(co_await check_table_list(donor, *grants));
+  CO_TRY(co_await check_storage_engines(donor));
+  co_return co_await check_undo_files(donor);
 }
 
 }  // namespace topology::operations

@@ -1,6 +1,7 @@
 // Decides whether a rebuild may destroy what only its server has.
 #include "operations/rebuild/losses.hpp"
 
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/rebuild/copy_checks.hpp"
 #include "operations/rebuild/rewind_plan.hpp"
@@ -34,13 +35,8 @@ bool is_covered_by(const RewindProgress& rewind, const Server& server, const Ser
 // The master is read last, so that what the server has from it does not look like its own. A relay log may hold
 // transactions of a former master.
 Done list_losses(Operation& operation, Server& server, Server& master, const std::optional<RewindProgress>& rewind) {
-  auto done = co_await server.read();
-  if (done) {
-    done = co_await master.read();
-  }
-  if (!done) {
-    co_return done;
-  }
+  CO_TRY(co_await server.read());
+  CO_TRY(co_await master.read());
   master.state.executed = master.state.executed.united(master.state.committing);
   auto copy = server.state;  // as it will be
   copy.executed = master.state.executed;
@@ -52,9 +48,8 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
     co_return std::move(*obstacle);
   }
   if (operation.options.is_new_server) {
-    const auto empty = co_await check_empty(operation, server);
-    if (empty) {
-      co_return done;
+    if (co_await check_empty(operation, server)) {
+      co_return Result<void>();
     }
   }
   auto extra = recovery::find_extra_transactions(server.state, master.state);
@@ -66,8 +61,7 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
     extra.ranges.push_back(unapplied.to_string() + " in its relay log");
   }
   if (server.state.executed.empty() && server.state.binlog_state.empty()) {
-    const auto is_empty = co_await check_has_no_data(server);
-    if (!is_empty) {
+    if (!co_await check_has_no_data(server)) {
       extra.ranges.emplace_back("whatever it holds, since it has no GTIDs to compare");
     }
   }
@@ -92,7 +86,7 @@ Done list_losses(Operation& operation, Server& server, Server& master, const std
         "a rebuild would destroy transactions of {} that {} lacks: {}. Save what you need from its binary logs{}",
         server.key(), master.key(), join(extra.ranges, ", "), advice);
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // With --accept-data-loss an operator may have exported them already, so there a failure is overridden by --force.

@@ -1,5 +1,6 @@
 // Makes a diverged server a replica again, by a rewind or else by a copy. All that can be checked is checked before its
 // data is changed.
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
@@ -62,14 +63,11 @@ class Rebuild {
 
   Done run(RebuildMethod method) {
     operation_.report.successor = master_.key();
-    auto done = co_await check_servers();
-    if (done && (method == RebuildMethod::rewind || (method == RebuildMethod::any && !is_empty_))) {
-      done = co_await by_rewind();
-      if (!done && method == RebuildMethod::any && needs_copy_) {
-        done = co_await fall_back(done.error());
-      }
-    } else if (done) {
-      done = co_await by_copy();
+    CO_TRY(co_await check_servers());
+    const bool rewinds = method == RebuildMethod::rewind || (method == RebuildMethod::any && !is_empty_);
+    auto done = co_await (rewinds ? by_rewind() : by_copy());
+    if (!done && rewinds && method == RebuildMethod::any && needs_copy_) {
+      done = co_await fall_back(done.error());
     }
     if (is_detached_ && !before_.channels.empty() && before_.channels.front().sql_delay.count() > 0) {
       operation_.report.warnings.push_back(
@@ -88,23 +86,21 @@ class Rebuild {
   }
 
   Done check_servers() {
-    auto done = co_await master_.read();
-    if (done && operation_.options.is_new_server) {
-      done = co_await check_new_server();
+    CO_TRY(co_await master_.read());
+    if (operation_.options.is_new_server) {
+      CO_TRY(co_await check_new_server());
     }
-    if (done && !is_empty_ && !server_.state.read_only && server_.state.channels.empty()) {
-      done = refusal("{} is writable and has no source, so it may be a master; run set-read-only on it first",
-                     server_.key());
+    if (!is_empty_ && !server_.state.read_only && server_.state.channels.empty()) {
+      co_return refusal("{} is writable and has no source, so it may be a master; run set-read-only on it first",
+                        server_.key());
     }
-    if (done) {
-      done = co_await check_roles(operation_, server_, master_);
-    }
-    if (done && !source_) {
+    CO_TRY(co_await check_roles(operation_, server_, master_));
+    if (!source_) {
       SourceUse use{.by_gtid = false, .is_compared = true};
-      done = co_await check_source(operation_, server_, master_, std::move(use));
-      done = done ? done : explained(done.error(), "{} could not replicate from {}", server_.key(), master_.key());
+      const auto checked = co_await check_source(operation_, server_, master_, std::move(use));
+      co_return explained(checked, "{} could not replicate from {}", server_.key(), master_.key());
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // ---- Rewind ------------------------------------------------------------------------------------------------------
@@ -119,21 +115,19 @@ class Rebuild {
       co_return rewind_failure(plan.error());
     }
     operation_.report.method = RebuildMethod::rewind;
-    auto done = co_await list_losses(operation_, server_, master_, progress_);
-    if (done) {
-      done = co_await isolate();
-    }
-    if (done && plan->progress.logged != logged_gtids(server_.state)) {
+    CO_TRY(co_await list_losses(operation_, server_, master_, progress_));
+    CO_TRY(co_await isolate());
+    if (plan->progress.logged != logged_gtids(server_.state)) {
       plan = co_await plan_rewind(operation_, server_, master_, progress_);
-      done = plan ? done : rewind_failure(plan.error());
     }
-    if (done) {
-      done = co_await carry_out(*plan);
+    if (!plan) {
+      co_return rewind_failure(plan.error());
     }
+    CO_TRY(co_await carry_out(*plan));
     const auto* const verb = is_dry_run() ? "would be rewound and replicate" : "was rewound and replicates";
     operation_.report.message =
         format("{} {} from {}{}", server_.key(), verb, new_source(), describe_losses(operation_.report));
-    co_return done;
+    co_return Result<void>();
   }
 
   // Its leader has attached the server, but could not record that.
@@ -146,35 +140,29 @@ class Rebuild {
   Done carry_out(RewindPlan& plan) {
     plan.progress.saved_to = operation_.report.saved_to;
     plan.progress.destroyed = operation_.report.destroyed;
-    auto done = co_await record_progress(operation_, plan.progress);
-    if (done) {
-      done = co_await detach();
-    }
-    if (done && is_dry_run()) {
+    CO_TRY(co_await record_progress(operation_, plan.progress));
+    CO_TRY(co_await detach());
+    if (is_dry_run()) {
       mysql::ResetGtids rewound{plan.progress.target, plan.progress.slave_position};
-      done = co_await predict(std::move(rewound));
+      co_return co_await predict(std::move(rewound));
     }
-    if (!done || is_dry_run()) {
-      co_return done;
-    }
-    done = co_await rewind_data(operation_, server_, plan);
+    auto done = co_await rewind_data(operation_, server_, plan);
     progress_ = plan.progress;
     if (!done) {
       co_return rewind_failure(done.error());
     }
-    done = co_await attach_again();
-    co_return done;
+    co_return co_await attach_again();
   }
 
   // The model has no rows to undo or copy, and the comparisons would ask the real server.
   Done predict(mysql::ResetGtids gtids) {
     const mysql::Change reset = std::move(gtids);
-    auto done = co_await operation_.attempt(server_, reset);
+    CO_TRY(co_await operation_.attempt(server_, reset));
     server_.approved_source = &master_;
-    if (done && !source_) {
-      done = co_await attach(operation_, server_, *attachment_);
+    if (!source_) {
+      co_return co_await attach(operation_, server_, *attachment_);
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // A lost connection or lease says nothing against a rewind, so the next attempt continues it.
@@ -204,42 +192,36 @@ class Rebuild {
   Done by_copy() {
     auto& report = operation_.report;
     report.method = RebuildMethod::copy;
-    auto done = co_await check_copy();
-    if (done) {
-      done = co_await isolate();
+    CO_TRY(co_await check_copy());
+    CO_TRY(co_await isolate());
+    if (operation_.ports.record) {
+      CO_TRY(co_await operation_.ports.record(report));
     }
-    if (done && operation_.ports.record) {
-      done = co_await operation_.ports.record(report);
-    }
-    if (done) {
-      done = co_await detach();
-    }
+    CO_TRY(co_await detach());
     const auto losses = describe_losses(report);
-    if (done && operation_.options.rebuilds_by_hook && is_dry_run()) {
+    if (operation_.options.rebuilds_by_hook && is_dry_run()) {
       mysql::ResetGtids as_master{logged_gtids(master_.state), transactions_of(master_)};
-      done = co_await predict(std::move(as_master));
+      const auto predicted = co_await predict(std::move(as_master));
       report.message = format("RebuildProcesses would copy {} to {}{}", donor_.key(), server_.key(), losses);
-    } else if (done) {
-      done = co_await replace_data();
-      const bool is_from_source = !is_dry_run() && donor_.key() == new_source();
-      report.message =
-          format("{} {} from {} and {} from {}{}", server_.key(), is_dry_run() ? "would be rebuilt" : "was rebuilt",
-                 donor_.key(), is_dry_run() ? "replicate" : "replicates",
-                 is_from_source ? "it" : new_source().to_string(), losses);
+      co_return predicted;
     }
-    co_return done;
+    const auto replaced = co_await replace_data();
+    const bool is_from_source = !is_dry_run() && donor_.key() == new_source();
+    report.message =
+        format("{} {} from {} and {} from {}{}", server_.key(), is_dry_run() ? "would be rebuilt" : "was rebuilt",
+               donor_.key(), is_dry_run() ? "replicate" : "replicates",
+               is_from_source ? "it" : new_source().to_string(), losses);
+    co_return replaced;
   }
 
   Done check_copy() {
-    auto done = co_await check_donor(operation_, server_, master_, donor_);
-    if (done) {
-      done = co_await list_losses(operation_, server_, master_, progress_);
-    }
-    if (done && operation_.options.check_rebuild) {
+    CO_TRY(co_await check_donor(operation_, server_, master_, donor_));
+    CO_TRY(co_await list_losses(operation_, server_, master_, progress_));
+    if (operation_.options.check_rebuild) {
       const auto checked = co_await operation_.options.check_rebuild(operation_.request);
-      done = checked ? done : checked.error();
+      CO_TRY(checked);
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // An earlier rebuild or a rewind may have damaged the old data. An automatic rebuild is of a diverged server, and its
@@ -260,17 +242,14 @@ class Rebuild {
           : refusal("{}; its channel cannot be restored: {}", text_of(done.error()), text_of(restored.error()));
     }
     is_copied_ = done.has_value();
-    if (done) {
-      done = co_await await_restart(operation_, server_);
-    }
-    if (done && !operation_.options.rebuilds_by_hook && !is_dry_run()) {
+    CO_TRY(done);
+    CO_TRY(co_await await_restart(operation_, server_));
+    if (!operation_.options.rebuilds_by_hook && !is_dry_run()) {
       done = co_await check_storage_engines(server_);  // a table may have been created during the copy
       is_copied_ = done.has_value();
+      CO_TRY(done);
     }
-    if (done) {
-      done = co_await attach_again();
-    }
-    co_return done;
+    co_return co_await attach_again();
   }
 
   // ---- Both methods ------------------------------------------------------------------------------------------------
@@ -278,12 +257,12 @@ class Rebuild {
   Done attach_again() {
     auto attaching = source_ ? attach_to_source(operation_, server_, master_, *source_)
                              : attach_rebuilt(operation_, server_, master_, *attachment_);
-    const auto done = co_await std::move(attaching);
-    if (done && source_ && !operation_.replicas_of(server_.key()).empty()) {
+    CO_TRY(co_await std::move(attaching));
+    if (source_ && !operation_.replicas_of(server_.key()).empty()) {
       operation_.report.warnings.push_back(
           format("the replicas of {} are stopped; rebuild each of them", server_.key()));
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   [[nodiscard]] const InstanceKey& new_source() const { return source_ ? source_->server : master_.key(); }
@@ -318,33 +297,24 @@ class Rebuild {
 
   // Nothing may be written or received between the list of losses and their destruction.
   Done isolate() {
-    auto done = Result<void>();
     if (!attachment_ && source_) {
-      done = co_await isolate_standby();
+      CO_TRY(co_await isolate_standby());
     } else if (!attachment_) {
-      auto planned = co_await plan_channel(operation_, server_, master_);
-      if (!planned) {
-        co_return planned.error();
-      }
-      attachment_ = std::move(*planned);
+      CO_TRY_ASSIGN(auto planned, co_await plan_channel(operation_, server_, master_));
+      attachment_ = std::move(planned);
     }
-    if (done && server_.state.version.is_mariadb()) {  // read_only does not stop the events of a privileged definer
-      done = co_await stop_events(operation_, server_);
+    if (server_.state.version.is_mariadb()) {  // read_only does not stop the events of a privileged definer
+      CO_TRY(co_await stop_events(operation_, server_));
     }
-    if (done && !server_.state.channels.empty()) {
+    if (!server_.state.channels.empty()) {
       Changes stop{mysql::StopThreads{server_.state.channels.front().name}};
-      done = co_await operation_.apply(server_, std::move(stop));
+      CO_TRY(co_await operation_.apply(server_, std::move(stop)));
     }
-    if (done && !recovery::refuses_writes(server_.state)) {
-      done = co_await operation_.fence(server_);
+    if (!recovery::refuses_writes(server_.state)) {
+      CO_TRY(co_await operation_.fence(server_));
     }
-    if (done) {
-      done = co_await list_losses(operation_, server_, master_, progress_);
-    }
-    if (done) {
-      done = co_await save_losses(operation_, server_, master_, *attachment_->change.credentials);
-    }
-    co_return done;
+    CO_TRY(co_await list_losses(operation_, server_, master_, progress_));
+    co_return co_await save_losses(operation_, server_, master_, *attachment_->change.credentials);
   }
 
   // Without a source the server is in no cluster, so that no failover promotes it with incomplete data.
@@ -393,8 +363,7 @@ Done rebuild(Operation& operation, Server& server) {
     co_return make_error(Errc::invalid_argument, "the method of a rebuild is rewind or copy");
   }
   Rebuild work(operation, server);
-  const auto done = co_await work.run(*method);
-  co_return done;
+  co_return co_await work.run(*method);
 }
 
 }  // namespace topology::operations

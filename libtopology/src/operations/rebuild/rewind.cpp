@@ -6,6 +6,7 @@
 #include "control/rewind_statements.hpp"
 #include "core/pause.hpp"
 #include "engine/server_queries.hpp"
+#include "net/try.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
@@ -42,11 +43,8 @@ mysql::ReplayEvents take_inverses(std::span<const binlog::RowChange>& changes, c
 }
 
 Done send_part(Operation& operation, mysql::ServerControl& session, mysql::Change part, Clock::time_point deadline) {
-  auto done = co_await operation.check_lease();
-  if (done) {
-    done = co_await session.apply(std::move(part), deadline);
-  }
-  co_return done;
+  CO_TRY(co_await operation.check_lease());
+  co_return co_await session.apply(std::move(part), deadline);
 }
 
 // Operation::attempt() would continue on a new session, outside the transaction. So this holds the session.
@@ -68,30 +66,22 @@ Done send_undo(Operation& operation, Server& server, const RewindPlan& plan) {
   if (!done && done.error().code == Errc::query_failed) {  // the server's text may quote a row
     co_return refusal("the undo has failed with error {}, and is rolled back", done.error().number);
   }
-  if (done) {
-    part = mysql::ReplayEvents{.commits = true};
-    deadline = Clock::now() + longest_undo;
-    done = co_await send_part(operation, **turn, part, deadline);
-  }
-  co_return done;
+  CO_TRY(done);
+  part = mysql::ReplayEvents{.commits = true};
+  co_return co_await send_part(operation, **turn, part, Clock::now() + longest_undo);
 }
 
 // No replica would acknowledge the commit, and super_read_only would refuse it. The change of access also journals the
 // session, so that the next leader ends it.
 Done undo_rows(Operation& operation, Server& server, const RewindPlan& plan) {
-  auto done = co_await read_unchanged(server, plan.progress);
-  if (done && server.state.semi_sync.master_enabled) {
+  CO_TRY(co_await read_unchanged(server, plan.progress));
+  if (server.state.semi_sync.master_enabled) {
     const mysql::Change no_source_role = mysql::SemiSyncSource();
-    done = co_await operation.attempt(server, no_source_role);
+    CO_TRY(co_await operation.attempt(server, no_source_role));
   }
-  if (done) {
-    Changes access{mysql::SetWriteAccess{mysql::WriteAccess::read_only}};
-    done = co_await operation.apply(server, std::move(access));
-  }
-  if (!done) {
-    co_return done;
-  }
-  done = co_await send_undo(operation, server, plan);
+  Changes access{mysql::SetWriteAccess{mysql::WriteAccess::read_only}};
+  CO_TRY(co_await operation.apply(server, std::move(access)));
+  auto done = co_await send_undo(operation, server, plan);
   server.renew_session();  // which rolls back what is not committed
   const auto fenced = co_await operation.settle(server);
   co_return done ? fenced : done;
@@ -99,19 +89,16 @@ Done undo_rows(Operation& operation, Server& server, const RewindPlan& plan) {
 
 // More than one new transaction means that a privileged client has written, which the progress must not cover.
 Done verify_undo(Operation& operation, Server& server, RewindPlan& plan) {
-  const auto tail = co_await read_tail(operation, server, plan, binlog::TailReader::Content::with_undo);
-  if (!tail) {
-    co_return tail.error();
-  }
-  if (tail->transactions > plan.progress.transactions + (plan.tail.balance.empty() ? 0 : 1)) {
+  CO_TRY_ASSIGN(const auto tail, co_await read_tail(operation, server, plan, binlog::TailReader::Content::with_undo));
+  if (tail.transactions > plan.progress.transactions + (plan.tail.balance.empty() ? 0 : 1)) {
     co_return refusal("it has taken writes during the rewind");
   }
   plan.progress.logged = logged_gtids(server.state);
-  plan.progress.stage = tail->balance.empty() ? RewindProgress::Stage::verified : RewindProgress::Stage::failed;
+  plan.progress.stage = tail.balance.empty() ? RewindProgress::Stage::verified : RewindProgress::Stage::failed;
   const auto recorded = co_await record_progress(operation, plan.progress);
-  if (recorded && !tail->balance.empty()) {
+  if (recorded && !tail.balance.empty()) {
     co_return refusal("after the undo, rows of {} are not as its binary logs say they were",
-                      tail->balance.begin()->first.first);
+                      tail.balance.begin()->first.first);
   }
   co_return recorded;
 }
@@ -125,10 +112,7 @@ Done end_dump_threads(Operation& operation, Server& server) {
       co_return threads ? Result<void>() : threads.error();
     }
     const mysql::Change end = mysql::EndSession{threads->row(0).number<std::uint64_t>("ID").value_or(0)};
-    const auto ended = co_await operation.attempt(server, end);
-    if (!ended) {
-      co_return ended;
-    }
+    CO_TRY(co_await operation.attempt(server, end));
     co_await pause_for(std::chrono::milliseconds(10));
   }
   co_return refusal("a client keeps reading its binary logs");
@@ -143,32 +127,24 @@ Done reset_under_lock(Operation& operation, Server& server, const RewindProgress
   }
   const auto deadline = Clock::now() + 2 * operation.options.statement_timeout;
   mysql::Change part = mysql::LockCommits();
-  auto done = co_await send_part(operation, **turn, part, deadline);
-  if (done) {
-    const auto state = co_await (*turn)->read_state(deadline);
-    done = state ? check_unchanged(*state, progress) : state.error();
-  }
-  if (done) {
-    part = mysql::ResetGtids{progress.target, progress.slave_position};
-    done = co_await send_part(operation, **turn, part, deadline);
-  }
-  co_return done;
+  CO_TRY(co_await send_part(operation, **turn, part, deadline));
+  const auto state = co_await (*turn)->read_state(deadline);
+  CO_TRY(state ? check_unchanged(*state, progress) : state.error());
+  part = mysql::ResetGtids{progress.target, progress.slave_position};
+  co_return co_await send_part(operation, **turn, part, deadline);
 }
 
 Done try_reset(Operation& operation, Server& server, const RewindProgress& progress) {
   const bool is_mariadb = server.state.version.is_mariadb();
-  auto checks = is_mariadb ? end_dump_threads(operation, server) : read_unchanged(server, progress);
-  auto done = co_await std::move(checks);
-  if (done && is_mariadb) {
-    done = co_await reset_under_lock(operation, server, progress);
-    server.renew_session();  // which releases the lock after a failure
-    const auto read = co_await server.read();
-    done = done ? read : done;
-  } else if (done) {
+  CO_TRY(co_await (is_mariadb ? end_dump_threads(operation, server) : read_unchanged(server, progress)));
+  if (!is_mariadb) {
     const mysql::Change reset = mysql::ResetGtids{progress.target, progress.slave_position};
-    done = co_await operation.attempt(server, reset);
+    co_return co_await operation.attempt(server, reset);
   }
-  co_return done;
+  const auto reset = co_await reset_under_lock(operation, server, progress);
+  server.renew_session();  // which releases the lock after a failure
+  const auto read = co_await server.read();
+  co_return reset ? read : reset;
 }
 
 // A new reader of the logs may have come just before the statement.
@@ -177,13 +153,12 @@ Done reset_logs(Operation& operation, Server& server, const RewindProgress& prog
   for (int retries = 2; !done && done.error().code == Errc::query_failed && retries > 0; --retries) {
     done = co_await try_reset(operation, server, progress);
   }
-  if (done) {
-    done = co_await server.read();
+  CO_TRY(done);
+  CO_TRY(co_await server.read());
+  if (logged_gtids(server.state) != progress.target) {
+    co_return refusal("its GTIDs are not '{}' after the reset", progress.target);
   }
-  if (done && logged_gtids(server.state) != progress.target) {
-    done = refusal("its GTIDs are not '{}' after the reset", progress.target);
-  }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -198,22 +173,17 @@ Done record_progress(Operation& operation, RewindProgress progress) {
 
 Done rewind_data(Operation& operation, Server& server, RewindPlan& plan) {
   operation.keep(server);
-  auto done = Result<void>();
   if (!plan.tail.balance.empty()) {
     operation.step(recovery::Step::apply, Clock::now(), server.key(),
                    format("undoing {} in {}", recovery::count_of(plan.tail.changes.size(), "row change"),
                           recovery::count_of(plan.tail.transactions, "transaction")));
-    done = co_await undo_rows(operation, server, plan);
+    CO_TRY(co_await undo_rows(operation, server, plan));
   }
-  if (done && plan.progress.stage != RewindProgress::Stage::verified) {
-    done = co_await verify_undo(operation, server, plan);
+  if (plan.progress.stage != RewindProgress::Stage::verified) {
+    CO_TRY(co_await verify_undo(operation, server, plan));
   }
-  if (done) {
-    operation.step(recovery::Step::apply, Clock::now(), server.key(),
-                   "the undo is verified; resetting its binary logs");
-    done = co_await reset_logs(operation, server, plan.progress);
-  }
-  co_return done;
+  operation.step(recovery::Step::apply, Clock::now(), server.key(), "the undo is verified; resetting its binary logs");
+  co_return co_await reset_logs(operation, server, plan.progress);
 }
 
 }  // namespace topology::operations

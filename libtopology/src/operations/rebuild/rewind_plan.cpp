@@ -7,6 +7,7 @@
 #include "engine/server_queries.hpp"
 #include "engine/write_terms.hpp"
 #include "mysql/log_reader.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/rebuild/copy_checks.hpp"
 #include "operations/rebuild/rewind_tables.hpp"
@@ -104,21 +105,15 @@ boost::asio::awaitable<Result<std::string>> read_data_id(const Operation& operat
 // The file in which the tail begins. Where a crash would matter, an earlier one that has a shared transaction.
 boost::asio::awaitable<Result<std::string>> find_tail_log(Server& server, const TransactionSet& shared,
                                                           const RewindSettings& settings) {
-  const auto files = co_await server.ask(&mysql::ServerControl::read_binary_logs);
-  if (!files) {
-    co_return files.error();
-  }
+  CO_TRY_ASSIGN(const auto files, co_await server.ask(&mysql::ServerControl::read_binary_logs));
   std::optional<TransactionSet> before_tail_log;
-  for (auto at = files->size(); at-- > 0;) {
-    const auto& file = (*files)[at];
-    const auto before = co_await server.ask(&mysql::ServerControl::read_logged_before, file);
-    if (!before) {
-      co_return before.error();
+  for (auto at = files.size(); at-- > 0;) {
+    const auto& file = (files)[at];
+    CO_TRY_ASSIGN(const auto before, co_await server.ask(&mysql::ServerControl::read_logged_before, file));
+    if (!before_tail_log && shared.contains(before)) {
+      before_tail_log = before;
     }
-    if (!before_tail_log && shared.contains(*before)) {
-      before_tail_log = *before;
-    }
-    if (before_tail_log && (settings.is_durable || at == 0 || *before != *before_tail_log)) {
+    if (before_tail_log && (settings.is_durable || at == 0 || before != *before_tail_log)) {
       co_return file;
     }
   }
@@ -164,22 +159,16 @@ boost::asio::awaitable<Result<RewindPlan>> plan_undo(const Operation& operation,
   plan.shared = {shared_transactions(server.state, master.state), master.state.binlog_state,
                  outside_source_of(operation, master).has_value()};
   plan.packet_room = std::max(settings.max_packet, other_statements_bytes) - other_statements_bytes;
-  const auto file = co_await find_tail_log(server, plan.shared.transactions, settings);
-  if (!file) {
-    co_return file.error();
-  }
-  plan.first_log = *file;
+  CO_TRY_ASSIGN(const auto file, co_await find_tail_log(server, plan.shared.transactions, settings));
+  plan.first_log = file;
   auto tail = co_await read_tail(operation, server, plan, content);
-  const auto position = tail ? slave_position_before(*tail, settings.slave_position) : tail.error();
-  if (!position) {
-    co_return position.error();
-  }
+  CO_TRY_ASSIGN(const auto position, tail ? slave_position_before(*tail, settings.slave_position) : tail.error());
   plan.tail = std::move(*tail);
   plan.progress.logged = logged_gtids(server.state);
   plan.progress.transactions = plan.tail.transactions;
   plan.progress.target = server.state.version.is_mariadb() ? TransactionSet(plan.tail.state_before)
                                                            : plan.shared.transactions.subtracted(plan.tail.gtids);
-  plan.progress.slave_position = *position;
+  plan.progress.slave_position = position;
   const auto checked = check_tail(plan, settings);
   co_return checked ? Result<RewindPlan>(std::move(plan)) : checked.error();
 }
@@ -210,19 +199,14 @@ boost::asio::awaitable<Result<RewindPlan>> plan_next_step(Operation& operation, 
   if (earlier && has_begun_reset(server, *earlier)) {
     co_return continue_reset(server, *earlier);
   }
-  if (const auto diverged = check_divergence(operation, server, master); !diverged) {
-    co_return diverged.error();
-  }
+  CO_TRY(check_divergence(operation, server, master));
   const auto content = earlier ? Content::with_undo : Content::extra_transactions;
-  const auto settings = co_await check_rewind_settings(server);
-  if (!settings) {
-    co_return settings.error();
-  }
-  auto plan = co_await plan_undo(operation, server, master, *settings, content);
+  CO_TRY_ASSIGN(const auto settings, co_await check_rewind_settings(server));
+  auto plan = co_await plan_undo(operation, server, master, settings, content);
   // The grant is not advised if the binary logs already show that it would not help.
-  if (!settings->missing_grant.empty() && (plan || plan.error().code != Errc::unsupported)) {
+  if (!settings.missing_grant.empty() && (plan || plan.error().code != Errc::unsupported)) {
     co_return refusal("the topology account lacks privileges; run \"{}\" there",
-                      mysql::operators_statements(server.state, settings->missing_grant));
+                      mysql::operators_statements(server.state, settings.missing_grant));
   }
   if (!plan) {
     co_return plan;
@@ -234,10 +218,7 @@ boost::asio::awaitable<Result<RewindPlan>> plan_next_step(Operation& operation, 
   if (earlier && is_undone(*plan, *earlier)) {
     co_return continue_reset(server, *earlier);
   }
-  const auto checked = co_await check_tables(server, plan->tail);
-  if (!checked) {
-    co_return checked.error();
-  }
+  CO_TRY(co_await check_tables(server, plan->tail));
   co_return plan;
 }
 
@@ -256,8 +237,7 @@ Done check_can_follow(const Operation& operation, const Server& server, Server& 
   if (const auto gap = recovery::find_gap_in_log(master.state, rewound.executed); !gap.empty()) {
     co_return refusal("{} {}", master.key(), gap);
   }
-  const auto done = co_await check_skipped_transactions(operation, server, master, rewound.executed);
-  co_return done;
+  co_return co_await check_skipped_transactions(operation, server, master, rewound.executed);
 }
 
 TransactionSet logged_with(const binlog::Tail& tail, const binlog::SharedHistory& shared) {
@@ -309,11 +289,8 @@ boost::asio::awaitable<Result<RewindPlan>> plan_rewind(Operation& operation, Ser
   if (earlier ? earlier->stage >= RewindProgress::Stage::failed : operation.options.is_incomplete) {
     co_return refusal("an earlier rebuild has left its data incomplete");
   }
-  const auto data_id = co_await read_data_id(operation, server);
-  if (!data_id) {
-    co_return data_id.error();
-  }
-  if (earlier && earlier->data_id != *data_id) {
+  CO_TRY_ASSIGN(const auto data_id, co_await read_data_id(operation, server));
+  if (earlier && earlier->data_id != data_id) {
     earlier.reset();
     co_return refusal("its data has been replaced since its rewind was interrupted");
   }
@@ -322,11 +299,8 @@ boost::asio::awaitable<Result<RewindPlan>> plan_rewind(Operation& operation, Ser
   if (!plan) {
     co_return plan;
   }
-  plan->progress.data_id = *data_id;
-  const auto can_follow = co_await check_can_follow(operation, server, master, plan->progress);
-  if (!can_follow) {
-    co_return can_follow.error();
-  }
+  plan->progress.data_id = data_id;
+  CO_TRY(co_await check_can_follow(operation, server, master, plan->progress));
   co_return plan;
 }
 

@@ -5,6 +5,7 @@
 
 #include "control/rewind_statements.hpp"
 #include "engine/server_queries.hpp"
+#include "net/try.hpp"
 
 namespace topology::operations {
 namespace {
@@ -31,13 +32,10 @@ boost::asio::awaitable<Result<bool>> may_have_acted(Server& server, mysql::Row f
     co_return false;
   }
   const auto question = mysql::referenced_columns_query(foreign_key);
-  const auto columns = co_await select_rows(server, question);
-  if (!columns) {
-    co_return columns.error();
-  }
-  bool is_updated = columns->empty() || shown_columns != changes.column_count;
-  for (std::size_t at = 0; at < columns->size(); ++at) {
-    const auto place = columns->row(at).number<std::size_t>("place");
+  CO_TRY_ASSIGN(const auto columns, co_await select_rows(server, question));
+  bool is_updated = columns.empty() || shown_columns != changes.column_count;
+  for (std::size_t at = 0; at < columns.size(); ++at) {
+    const auto place = columns.row(at).number<std::size_t>("place");
     is_updated = is_updated || !place || changes.updated_columns.contains(*place);
   }
   co_return is_updated;
@@ -46,24 +44,18 @@ boost::asio::awaitable<Result<bool>> may_have_acted(Server& server, mysql::Row f
 Done check_table(Server& server, const ChangedTable& table, const mysql::ResultSet& foreign_keys) {
   const auto& name = table.first;
   const auto question = mysql::table_kind_query(name);
-  const auto kind = co_await select_rows(server, question);
-  if (!kind) {
-    co_return kind.error();
-  }
-  if (name.schema == "mysql" || kind->empty() || !kind->row(0).flag("is_plain")) {
+  CO_TRY_ASSIGN(const auto kind, co_await select_rows(server, question));
+  if (name.schema == "mysql" || kind.empty() || !kind.row(0).flag("is_plain")) {
     co_return refusal("{} is not an ordinary InnoDB table", name);
   }
-  const auto shown_columns = kind->row(0).number<std::size_t>("column_count").value_or(0);
+  const auto shown_columns = kind.row(0).number<std::size_t>("column_count").value_or(0);
   for (std::size_t at = 0; at < foreign_keys.size(); ++at) {
     const auto key = foreign_keys.row(at);
     if (!may_have_actions(table) || !is_named(name, key.text("parent_schema"), key.text("parent_table"))) {
       continue;
     }
-    const auto has_acted = co_await may_have_acted(server, key, table.second, shown_columns);
-    if (!has_acted) {
-      co_return has_acted.error();
-    }
-    if (*has_acted) {
+    CO_TRY_ASSIGN(const auto has_acted, co_await may_have_acted(server, key, table.second, shown_columns));
+    if (has_acted) {
       co_return refusal("the foreign key {} may have changed rows of {}.{}, which is not logged", key.text("name"),
                         key.text("child_schema"), key.text("child_table"));
     }
@@ -76,16 +68,13 @@ Done check_table(Server& server, const ChangedTable& table, const mysql::ResultS
 Done leave_out_virtual_columns(Server& server, binlog::Tail& tail) {
   for (auto each = tail.tables.begin(); !tail.balance.empty() && each != tail.tables.end(); ++each) {
     const auto question = mysql::virtual_columns_query(each->first);
-    const auto found = co_await select_rows(server, question);
-    if (!found) {
-      co_return found.error();
-    }
-    if (found->empty() || found->row(0).number<std::size_t>("column_count") != each->second.column_count) {
+    CO_TRY_ASSIGN(const auto found, co_await select_rows(server, question));
+    if (found.empty() || found.row(0).number<std::size_t>("column_count") != each->second.column_count) {
       continue;
     }
     std::set<std::size_t> places;
-    for (std::size_t at = 0; at < found->size(); ++at) {
-      places.insert(found->row(at).number<std::size_t>("place").value_or(each->second.column_count));
+    for (std::size_t at = 0; at < found.size(); ++at) {
+      places.insert(found.row(at).number<std::size_t>("place").value_or(each->second.column_count));
     }
     leave_out_of_balance(tail, each->first, places);
   }
@@ -101,11 +90,11 @@ Done check_tables(Server& server, const binlog::Tail& tail) {
   if (!foreign_keys && foreign_keys.error().code == Errc::timeout) {  // MariaDB opens every table for it
     co_return refusal("its foreign keys cannot be listed in time");
   }
-  auto done = foreign_keys ? Result<void>() : foreign_keys.error();
-  for (auto each = tail.tables.begin(); done && each != tail.tables.end(); ++each) {
-    done = co_await check_table(server, *each, *foreign_keys);
+  CO_TRY(foreign_keys);
+  for (auto each = tail.tables.begin(); each != tail.tables.end(); ++each) {
+    CO_TRY(co_await check_table(server, *each, *foreign_keys));
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace topology::operations

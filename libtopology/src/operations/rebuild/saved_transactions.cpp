@@ -13,6 +13,7 @@
 #include "engine/server_queries.hpp"
 #include "mysql/blocking_calls.hpp"
 #include "mysql/log_reader.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "operations/rejoin/export_command.hpp"
@@ -127,10 +128,7 @@ boost::asio::awaitable<Result<std::string>> save_extra_transactions(Operation& o
   }
   const auto path = saved_log_path(operation.options.save_directory, server.key());
   const auto log = std::make_shared<SavedLog>(path, shared, master.state);
-  auto done = co_await mysql::stream_binary_logs(std::move(login), first.file, log);
-  if (!done) {
-    co_return done.error();
-  }
+  CO_TRY(co_await mysql::stream_binary_logs(std::move(login), first.file, log));
   auto rest = recovery::find_extra_transactions(server.state, log->master_with_saved());
   for (const auto& gtid : overtaken) {
     if (recovery::sequence_of(log->master_with_saved().binlog_state, gtid.domain, gtid.server_id) < gtid.sequence) {
@@ -143,7 +141,7 @@ boost::asio::awaitable<Result<std::string>> save_extra_transactions(Operation& o
   const std::function<void()> finish = [log] { log->finish(); };
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto deadline = Clock::now() + std::chrono::minutes(1);
-  done = co_await mysql::run_blocking(executor, finish, deadline);
+  auto done = co_await mysql::run_blocking(executor, finish, deadline);
   if (!done || log->error()) {
     co_return refusal("cannot write {}: {}", path.string(), done ? log->error().message() : done.error().message());
   }

@@ -14,8 +14,7 @@ boost::asio::awaitable<Result<recovery::Marker>> last_marker_of(Server& server, 
     co_return logged ? turn.error() : logged.error();
   }
   recovery::LogEnd end{*logged, "", 0};
-  auto marker = co_await recovery::find_last_marker(**turn, std::move(end), settings);
-  co_return marker;
+  co_return co_await recovery::find_last_marker(**turn, std::move(end), settings);
 }
 
 // Whether the server's binary log reaches that position, and has no transaction after it.

@@ -12,6 +12,7 @@
 #include "core/network_time.hpp"
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
+#include "net/try.hpp"
 #include "recovery/assessment.hpp"
 
 namespace topology::recovery {
@@ -129,8 +130,7 @@ class Fencing {
   asio::awaitable<void> suspend_semi_sync() {
     mysql::SemiSyncSource role;
     auto end = deadline();
-    const auto released = co_await helper_->set_semi_sync_source(role, end);
-    if (!released) {
+    if (!co_await helper_->set_semi_sync_source(role, end)) {
       co_return;
     }
     while (!read_only_) {
@@ -166,12 +166,9 @@ asio::awaitable<Result<FenceReport>> fence(mysql::ServerControl& control, mysql:
                                            FenceOptions options) {
   const auto executor = co_await asio::this_coro::executor;
   const auto deadline = steady_clock::now() + options.statement_timeout;
-  const auto before = co_await control.read_state(deadline);
-  if (!before) {
-    co_return before.error();
-  }
+  CO_TRY_ASSIGN(const auto before, co_await control.read_state(deadline));
   Fencing fencing(executor, control, std::move(connect), options);
-  const auto closed = co_await fencing.run(before->semi_sync.master_enabled);
+  const auto closed = co_await fencing.run(before.semi_sync.master_enabled);
   auto report = std::move(fencing.report);
   const auto look_deadline = steady_clock::now() + options.statement_timeout;
   if (!closed) {
@@ -185,11 +182,8 @@ asio::awaitable<Result<FenceReport>> fence(mysql::ServerControl& control, mysql:
     }
     co_return error;
   }
-  auto after = co_await control.read_state(look_deadline);
-  if (!after) {
-    co_return after.error();
-  }
-  report.state = std::move(*after);
+  CO_TRY_ASSIGN(auto after, co_await control.read_state(look_deadline));
+  report.state = std::move(after);
   if (!refuses_writes(report.state)) {
     co_return make_error(Errc::query_failed, control.key().to_string() + ": it took read-only and is writable again");
   }

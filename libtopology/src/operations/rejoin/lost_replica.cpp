@@ -1,6 +1,7 @@
 // Gives the new master to a replica that a recovery could not reach. It compares them twice: until its receiver is
 // stopped, the replica may get what only the old master has.
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/moves.hpp"
@@ -90,23 +91,16 @@ operations::Done follow_new_master(operations::Operation& operation, Server& rep
     co_return channel.error();
   }
   mysql::Changes stop{mysql::StopThreads{channel->name, mysql::ReplicationThreads::receiver}};
-  auto done = check_trusted_master(operation, master);
-  if (done) {
-    done = co_await check_joining(operation, replica, master);
-  }
-  if (done) {
-    done = co_await operation.apply(replica, std::move(stop));
-  }
-  if (done) {
-    channel = co_await read_movable_channel(operation, replica, master);
-  }
-  if (!done || !channel) {
-    co_return done ? channel.error() : done.error();
+  CO_TRY(check_trusted_master(operation, master));
+  CO_TRY(co_await check_joining(operation, replica, master));
+  CO_TRY(co_await operation.apply(replica, std::move(stop)));
+  channel = co_await read_movable_channel(operation, replica, master);
+  if (!channel) {
+    co_return channel.error();
   }
   channel->io_thread = ThreadState::running;
   auto change = source_change(operation, channel->name, master);
-  done = co_await switch_source(operation, replica, std::move(change), *channel);
-  co_return done;
+  co_return co_await switch_source(operation, replica, std::move(change), *channel);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "engine/restart_checks.hpp"
 #include "engine/waits.hpp"
 #include "engine/write_terms.hpp"
+#include "net/try.hpp"
 #include "operations/accounts.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
@@ -152,21 +153,18 @@ bool has_running_channel(const ServerState& server, const std::string& name) {
 Done stop_all_writes(Operation& operation, Server& server, const std::string& channel) {
   using Threads = mysql::ReplicationThreads;
   const bool is_mariadb = server.state.version.is_mariadb();
-  auto done = Result<void>();
   if (!recovery::refuses_writes(server.state)) {
-    done = co_await operation.fence(server);
+    CO_TRY(co_await operation.fence(server));
   }
-  if (done && has_running_channel(server.state, channel)) {
+  if (has_running_channel(server.state, channel)) {
     Changes stop{mysql::StopThreads{channel, is_mariadb ? Threads::both : Threads::receiver}};
-    done = co_await operation.apply(server, std::move(stop));
+    CO_TRY(co_await operation.apply(server, std::move(stop)));
   }
-  if (done) {
-    done = co_await server.read();
-  }
-  if (done && has_running_channel(server.state, channel)) {
+  CO_TRY(co_await server.read());
+  if (has_running_channel(server.state, channel)) {
     server.state.executed = server.state.received;
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 // The master need not have been read.
@@ -177,8 +175,7 @@ bool have_gtids(const Server& server, const Server& master) {
 // Without GTIDs, `start` becomes the position from which the old master is to replicate.
 Done compare(Operation& operation, Server& old_master, Server& new_master, std::optional<BinlogCoordinates>& start) {
   if (have_gtids(old_master, new_master)) {
-    const auto compared = co_await compare_masters(operation, old_master, new_master);
-    co_return compared;
+    co_return co_await compare_masters(operation, old_master, new_master);
   }
   auto done = co_await new_master.read();
   if (!done) {
@@ -194,11 +191,8 @@ Done compare(Operation& operation, Server& old_master, Server& new_master, std::
   if (!old_master.state.channels.empty()) {
     co_return refusal("{} has a source and no GTIDs; use relocate", old_master.key());
   }
-  const auto match = co_await match_old_master(operation, old_master, new_master);
-  if (!match) {
-    co_return match.error();
-  }
-  start = *match;
+  CO_TRY_ASSIGN(const auto match, co_await match_old_master(operation, old_master, new_master));
+  start = match;
   done = co_await check_joining(operation, old_master, new_master);
   co_return done;
 }
@@ -218,12 +212,9 @@ Done check_joining(Operation& operation, Server& server, Server& master) {
 
 // The new master last: what it writes meanwhile would look like a loss otherwise.
 Done compare_masters(Operation& operation, Server& old_master, Server& new_master) {
-  auto done = co_await new_master.read();
-  if (done && old_master.state.version.is_mariadb() && new_master.state.version.is_mariadb()) {
-    done = co_await add_backup_positions(operation, old_master, new_master);
-  }
-  if (!done) {
-    co_return done;
+  CO_TRY(co_await new_master.read());
+  if (old_master.state.version.is_mariadb() && new_master.state.version.is_mariadb()) {
+    CO_TRY(co_await add_backup_positions(operation, old_master, new_master));
   }
   // A commit that waits for a semi-sync acknowledgement may wait for this very server.
   new_master.state.executed = new_master.state.executed.united(new_master.state.committing);
@@ -242,14 +233,14 @@ Done compare_masters(Operation& operation, Server& old_master, Server& new_maste
     if (!extra.empty()) {
       operation.report.warnings.push_back(recovery::list_extra(old_master.state, new_master.state, extra));
     }
-    co_return done;
+    co_return Result<void>();
   }
   if (extra.empty()) {
-    done = co_await check_joining(operation, old_master, new_master);
-    if (done && !old_master.state.version.is_mariadb()) {
-      done = co_await check_skipped_transactions(operation, old_master, new_master, old_master.state.executed);
+    CO_TRY(co_await check_joining(operation, old_master, new_master));
+    if (!old_master.state.version.is_mariadb()) {
+      CO_TRY(co_await check_skipped_transactions(operation, old_master, new_master, old_master.state.executed));
     }
-    co_return done;
+    co_return Result<void>();
   }
   operation.report.lines = extra.ranges;
   std::string advice;  // it would leave out overtaken transactions
@@ -270,16 +261,10 @@ boost::asio::awaitable<Result<Attachment>> plan_attachment(Operation& operation,
     change.options = operation.request.channel_options;
   }
 
-  const auto found = co_await find_account(operation, server, master, sibling, change);
-  if (!found) {
-    co_return found.error();
-  }
+  CO_TRY(co_await find_account(operation, server, master, sibling, change));
   if (change.credentials) {
     const auto login = login_of(change);
-    const auto accepted = co_await check_account(operation, server, master, login);
-    if (!accepted) {
-      co_return accepted.error();
-    }
+    CO_TRY(co_await check_account(operation, server, master, login));
   }
   // A restart or a failover may have turned the master's semi-sync off. It returns only with a replica.
   const auto known = operation.options.recall(master.key());
@@ -306,14 +291,9 @@ Done attach(Operation& operation, Server& server, Attachment attachment) {
   }
   changes.emplace_back(std::move(attachment.change));
   changes.emplace_back(mysql::StartThreads{channel});
-  auto done = co_await stop_events(operation, server);
-  if (done) {
-    done = co_await operation.commit(server, std::move(changes));
-  }
-  if (done) {
-    done = co_await verify_receiving(operation, server, channel);
-  }
-  co_return done;
+  CO_TRY(co_await stop_events(operation, server));
+  CO_TRY(co_await operation.commit(server, std::move(changes)));
+  co_return co_await verify_receiving(operation, server, channel);
 }
 
 Done rejoin(Operation& operation, Server& old_master) {
@@ -339,21 +319,14 @@ Done rejoin(Operation& operation, Server& old_master) {
       co_return refusal("{} {}; rebuild it, or compare its data and use --force", old_master.key(), crash);
     }
   }
-  if (const auto trusted = check_trusted_master(operation, new_master); !trusted) {
-    co_return trusted;
-  }
+  CO_TRY(check_trusted_master(operation, new_master));
   auto attachment = co_await plan_attachment(operation, old_master, new_master);
-  done = attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error();
+  CO_TRY(attachment ? check_other_channels(operation, old_master, attachment->change.channel) : attachment.error());
   // Nothing may be written between the last comparison and the change.
-  if (done && (!recovery::refuses_writes(old_master.state) ||
-               has_running_channel(old_master.state, attachment->change.channel))) {
-    done = co_await stop_all_writes(operation, old_master, attachment->change.channel);
-    if (done) {
-      done = co_await compare(operation, old_master, new_master, start);
-    }
-  }
-  if (!done) {
-    co_return done;
+  if (!recovery::refuses_writes(old_master.state) ||
+      has_running_channel(old_master.state, attachment->change.channel)) {
+    CO_TRY(co_await stop_all_writes(operation, old_master, attachment->change.channel));
+    CO_TRY(co_await compare(operation, old_master, new_master, start));
   }
   if (start) {
     attachment->change.positioning = mysql::Positioning::coordinates;

@@ -2,6 +2,7 @@
 #include "operations/rejoin/skipped_transactions.hpp"
 
 #include "engine/log_scan.hpp"
+#include "net/try.hpp"
 #include "recovery/transactions.hpp"
 
 namespace topology::operations {
@@ -27,17 +28,11 @@ Result<void> check_mariadb_gtids(const Server& copy, const Server& source, const
 
 // The binary log that has the last of these transactions; "" if it has been purged.
 boost::asio::awaitable<Result<std::string>> find_last_log(Server& source, TransactionSet transactions) {
-  const auto files = co_await source.ask(&mysql::ServerControl::read_binary_logs);
-  if (!files) {
-    co_return files.error();
-  }
-  for (auto at = files->size(); at-- > 0;) {
-    const auto& file = (*files)[at];
-    const auto before = co_await source.ask(&mysql::ServerControl::read_logged_before, file);
-    if (!before) {
-      co_return before.error();
-    }
-    if (!before->united(source.state.purged).contains(transactions)) {
+  CO_TRY_ASSIGN(const auto files, co_await source.ask(&mysql::ServerControl::read_binary_logs));
+  for (auto at = files.size(); at-- > 0;) {
+    const auto& file = (files)[at];
+    CO_TRY_ASSIGN(const auto before, co_await source.ask(&mysql::ServerControl::read_logged_before, file));
+    if (!before.united(source.state.purged).contains(transactions)) {
       co_return file;
     }
   }

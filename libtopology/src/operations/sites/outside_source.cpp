@@ -5,6 +5,7 @@
 #include "core/server_start.hpp"
 #include "engine/account_trial.hpp"
 #include "engine/guards.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/events.hpp"
 #include "operations/functions.hpp"
@@ -46,22 +47,17 @@ class Declaration {
   }
 
   Done run() {
-    auto done = co_await plan();
-    if (done) {
-      done = co_await store_declaration(operation_, master_, wanted_);
-    }
-    if (done && wanted_.is_standby) {
-      done = co_await close();
-    }
-    if (!done) {
-      co_return done;
+    CO_TRY(co_await plan());
+    CO_TRY(co_await store_declaration(operation_, master_, wanted_));
+    if (wanted_.is_standby) {
+      CO_TRY(co_await close());
     }
     if (!wanted_.defect.empty()) {
       operation_.report.message =
           format("the cluster of {} is a read-only standby of {}", master_.key(), wanted_.server);
       operation_.report.warnings.push_back(format("{} {}, and does not replicate until you run: {}", master_.key(),
                                                   wanted_.defect, client_command("rebuild", master_.key())));
-      co_return done;
+      co_return Result<void>();
     }
     operation_.report.message =
         format("{} {} from {}{}", master_.key(),
@@ -69,8 +65,7 @@ class Declaration {
                : is_address_pending_ ? "will replicate"
                                      : "replicates",
                wanted_.server, wanted_.is_standby ? ", and its cluster is a read-only standby" : "");
-    done = co_await connect();
-    co_return done;
+    co_return co_await connect();
   }
 
  private:
@@ -81,16 +76,10 @@ class Declaration {
   }
 
   Done plan() {
-    auto done = check_is_master(operation_, master_);
-    if (!done) {
-      co_return done;
-    }
+    CO_TRY(check_is_master(operation_, master_));
     own_ = co_await read_own_site(operation_, master_);
-    done = check_own_side(operation_, master_, own_, wanted_);
-    if (!done) {
-      co_return done;
-    }
-    done = co_await read_source();
+    CO_TRY(check_own_side(operation_, master_, own_, wanted_));
+    auto done = co_await read_source();
     if (const auto pair = operation_.terms().site_pair(master_.key()); pair && wanted_.is_standby) {
       if (other_ && !other_->has_one_of(pair->members)) {
         co_return refusal("{} does not belong to {}, the site that this cluster is paired with; use unpair-sites first",
@@ -102,18 +91,16 @@ class Declaration {
     } else if (!done && wanted_.is_closing && done.error().code != Errc::access_denied) {
       done = co_await read_standby_instead(done.error());
     }
-    done = done ? check_other_side(operation_, master_, own_, wanted_, *other_) : refuse_unchecked(done.error());
-    if (done) {
-      done = co_await take_settings();
-    }
-    if (done && other_) {
+    CO_TRY(done ? check_other_side(operation_, master_, own_, wanted_, *other_) : refuse_unchecked(done.error()));
+    CO_TRY(co_await take_settings());
+    if (other_) {
       co_await describe_site();
     }
     if (wanted_.is_standby &&
         (wanted_.is_closing || (other_ && has_transactions_of(other_->source(), master_.state)))) {
       wanted_.former_master = master_.key();
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // A primary that has been closed could not be opened again without a reading of the other site.
@@ -157,11 +144,8 @@ class Declaration {
     if (!trial.login) {
       co_return trial.login;
     }
-    auto site = co_await read_other_site(operation_, own_, wanted_.server);
-    if (!site) {
-      co_return site.error();
-    }
-    other_ = std::move(*site);
+    CO_TRY_ASSIGN(auto site, co_await read_other_site(operation_, own_, wanted_.server));
+    other_ = std::move(site);
     needs_tls_ = !trial.without_tls || other_->source().offers_tls;
     co_return Result<void>();
   }
@@ -233,8 +217,8 @@ class Declaration {
 
   // A standby logs nothing of its own, and its source has every transaction, so its commits wait for no replica.
   Done close() {
-    auto done = Result<void>();
     const bool was_writable = !master_.state.read_only;
+    auto done = Result<void>();
     if (was_writable || (before_ && before_->is_replaced)) {
       done = co_await stop_events(operation_, master_);
       operation_.keep(master_);
@@ -244,16 +228,15 @@ class Declaration {
       changes.emplace_back(mysql::SemiSyncSource());
     }
     changes.emplace_back(mysql::PersistRole());
-    if (done) {
-      done = co_await operation_.commit(master_, std::move(changes));
-    }
-    if (done && was_writable) {  // the row locks of an idle transaction would stall its applier
+    CO_TRY(done);
+    CO_TRY(co_await operation_.commit(master_, std::move(changes)));
+    if (was_writable) {  // the row locks of an idle transaction would stall its applier
       const auto ended = co_await operation_.attempt(master_, mysql::EndClientSessions());
       if (!ended) {
         operation_.report.warnings.push_back("not all client sessions could be ended: " + text_of(ended.error()));
       }
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // A source refuses a replica that is ahead of it.
@@ -314,31 +297,27 @@ Done declare_source(Operation& operation, Server& master) {
     co_return make_error(Errc::invalid_argument, format("'{}' is no source; give HOST:PORT", operation.request.value));
   }
   Declaration declaration(operation, master, *name);
-  const auto done = co_await declaration.run();
-  co_return done;
+  co_return co_await declaration.run();
 }
 
 Done end_source(Operation& operation, Server& master) {
-  auto done = check_is_master(operation, master);
-  done = done ? check_not_standby(operation, master) : done;
+  CO_TRY(check_is_master(operation, master));
+  CO_TRY(check_not_standby(operation, master));
   const auto source = outside_source_of(operation, master);
-  if (done && !source && !master.state.outside_channels.empty()) {
+  if (!source && !master.state.outside_channels.empty()) {
     const auto& channel = master.state.outside_channels.front();
-    done = refusal("{} was not declared with set-source; remove channel '{}' of {} by SQL, or declare it first",
-                   channel.source, channel.name, master.key());
+    co_return refusal("{} was not declared with set-source; remove channel '{}' of {} by SQL, or declare it first",
+                      channel.source, channel.name, master.key());
   }
-  if (const auto* const found = declared_channel(operation, master); done && found != nullptr) {
+  if (const auto* const found = declared_channel(operation, master); found != nullptr) {
     const auto channel = *found;
-    done = co_await remove_outside_channel(operation, master, channel);
+    CO_TRY(co_await remove_outside_channel(operation, master, channel));
   }
-  if (done) {
-    done = co_await store_declaration(operation, master, std::nullopt);
-  }
-  operation.report.message = !done ? ""
-                             : source && master.connect_options().model
+  CO_TRY(co_await store_declaration(operation, master, std::nullopt));
+  operation.report.message = source && master.connect_options().model
                                  ? format("{} would no longer replicate from {}", master.key(), source->server)
                                  : format("the cluster of {} has no outside source", master.key());
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace topology::operations

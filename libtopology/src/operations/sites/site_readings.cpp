@@ -1,6 +1,7 @@
 // Reads the servers of two sites as a promotion does, and changes none.
 #include "operations/sites/site_readings.hpp"
 
+#include "net/try.hpp"
 #include "operations/outside_channel.hpp"
 #include "operations/sites/other_site.hpp"
 
@@ -28,15 +29,13 @@ struct LockAnswer {
 SiteReadings::Reading<LockAnswer> ask_about_lock(mysql::ConnectOptions login, const Options& options,
                                                  std::string condition) {
   const auto deadline = Clock::now() + options.connect_timeout + options.statement_timeout;
-  auto session = co_await mysql::Session::connect(co_await asio::this_coro::executor, std::move(login), deadline);
-  if (!session) {
-    co_return session.error();
-  }
-  const auto answer = co_await (*session)->query(format("SELECT {} AS answer", condition), deadline);
+  CO_TRY_ASSIGN(auto session,
+                co_await mysql::Session::connect(co_await asio::this_coro::executor, std::move(login), deadline));
+  const auto answer = co_await session->query(format("SELECT {} AS answer", condition), deadline);
   if (!answer || answer->failure) {
     co_return answer ? answer->failure->error : answer.error();
   }
-  co_return LockAnswer{std::move(*session), answer->results.back().row(0).flag("answer")};
+  co_return LockAnswer{std::move(session), answer->results.back().row(0).flag("answer")};
 }
 
 }  // namespace
@@ -86,11 +85,9 @@ SiteReadings::Reading<std::unique_ptr<mysql::Session>> SiteReadings::announce_st
   if (const auto account = account_for(source, options)) {
     login.use_only(*account);
   }
-  auto answer = co_await ask_about_lock(std::move(login), options, format("GET_LOCK('{}', 1)", standby_lock));
-  if (!answer) {
-    co_return answer.error();
-  }
-  co_return std::move(answer->session);
+  CO_TRY_ASSIGN(auto answer,
+                co_await ask_about_lock(std::move(login), options, format("GET_LOCK('{}', 1)", standby_lock)));
+  co_return std::move(answer.session);
 }
 
 SiteReadings::Reading<bool> SiteReadings::has_announced_standby(InstanceKey member) const {

@@ -6,6 +6,7 @@
 #include "core/outside_channels.hpp"
 #include "mysql/decode.hpp"
 #include "mysql/dialect.hpp"
+#include "net/try.hpp"
 #include "operations/outside_channel.hpp"
 #include "recovery/transactions.hpp"
 #include "topology/mysql/session.hpp"
@@ -61,22 +62,16 @@ class Reader {
     std::string question(dialect.channels);
     const auto channels = co_await ask(std::move(question));
     server_.shows_channels = channels.has_value();
-    auto done = Result<void>();
     if (channels) {
       server_.state.channels = mysql::decode_channels(*channels);
     } else if (channels.error().code != Errc::access_denied) {
-      done = channels.error();
+      co_return channels.error();
     } else if (version.is_mariadb()) {
-      done = co_await find_mariadb_channels();
+      CO_TRY(co_await find_mariadb_channels());
     } else {
-      done = co_await find_mysql_channels(std::move(log_files));
+      CO_TRY(co_await find_mysql_channels(std::move(log_files)));
     }
-    if (done) {
-      done = co_await read_variables();
-    }
-    if (!done) {
-      co_return done.error();
-    }
+    CO_TRY(co_await read_variables());
     if (version.is_mariadb() && server_.shows_channels) {
       co_await read_purged();
     }
@@ -104,11 +99,8 @@ class Reader {
   Done read_variables() {
     auto& state = server_.state;
     auto question = variables_of(state.version);
-    const auto answer = co_await ask(std::move(question));
-    if (!answer) {
-      co_return answer.error();
-    }
-    const auto row = answer->row(0);
+    CO_TRY_ASSIGN(const auto answer, co_await ask(std::move(question)));
+    const auto row = answer.row(0);
     const auto flavour = state.version.flavour;
     const bool is_mariadb = state.version.is_mariadb();
     const auto logged = TransactionSet::parse(flavour, row.text(is_mariadb ? "gtid_binlog_state" : "gtid_executed"));
@@ -160,12 +152,9 @@ class Reader {
         "SET SESSION default_master_connection = '{}'; "
         "SHOW STATUS WHERE Variable_name IN ('Slave_running', 'Slaves_running')",
         outside_channel_name);
-    const auto status = co_await ask(std::move(question));
-    if (!status) {
-      co_return status.error();
-    }
-    const auto named = mysql::value_of(*status, "Slave_running");
-    const auto appliers = mysql::value_of(*status, "Slaves_running");
+    CO_TRY_ASSIGN(const auto status, co_await ask(std::move(question)));
+    const auto named = mysql::value_of(status, "Slave_running");
+    const auto appliers = mysql::value_of(status, "Slaves_running");
     if (!named.empty()) {
       server_.state.channels.push_back(hidden_channel(outside_channel_name, named == "ON"));
     }
@@ -224,8 +213,7 @@ Reading<SiteServer> read_with(const Operation& operation, mysql::ConnectOptions 
     co_return session.error();
   }
   Reader reader(**session, deadline, name);
-  auto server = co_await reader.read(std::move(log_files));
-  co_return server;
+  co_return co_await reader.read(std::move(log_files));
 }
 
 }  // namespace
@@ -254,8 +242,7 @@ Reading<SiteServer> read_site_server(const Operation& operation, InstanceKey nam
 Reading<SiteServer> read_own_server(const Operation& operation, InstanceKey member) {
   auto login = operation.options.connect_options(member);
   std::vector<std::string> no_files;
-  auto server = co_await read_with(operation, std::move(login), std::move(no_files));
-  co_return server;
+  co_return co_await read_with(operation, std::move(login), std::move(no_files));
 }
 
 }  // namespace topology::operations

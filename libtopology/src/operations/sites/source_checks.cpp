@@ -3,6 +3,7 @@
 
 #include "control/channel_filters.hpp"
 #include "core/outside_channels.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/outside_channel.hpp"
 #include "recovery/following.hpp"
@@ -265,9 +266,7 @@ Result<void> check_other_side(const Operation& operation, const Server& master, 
     return refusal("{} and {} are of different vendors, so the channel could not be moved by GTID", source.key(),
                    master.key());
   }
-  if (auto checked = check_server_ids(master, own, other); !checked) {
-    return checked;
-  }
+  TRY(check_server_ids(master, own, other));
   if (!source.has_gtids) {
     return refusal(Refusal::source_not_logging, "{} has log_bin or gtid_mode off", source.key());
   }

@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "engine/guards.hpp"
 #include "engine/waits.hpp"
+#include "net/try.hpp"
 #include "operations/checks.hpp"
 #include "operations/functions.hpp"
 #include "operations/outside_channel.hpp"
@@ -33,26 +34,18 @@ class StandbyPromotion {
       : operation_(operation), master_(master), source_(std::move(source)) {}
 
   Done run() {
-    auto done = Result<void>();
     if (master_.state.read_only) {
       own_ = co_await read_own_site(operation_, master_);
-      done = co_await catch_up();
+      CO_TRY(co_await catch_up());
     } else {
       doubt_ = "the master had been made writable by SQL";
     }
-    done = done ? check_writer(operation_, master_) : done;
-    if (done) {
-      done = co_await leave_source();
-    }
-    if (done) {
-      done = co_await store_declaration(operation_, master_, std::nullopt);
-    }
-    if (!done) {
-      co_return done;
-    }
+    CO_TRY(check_writer(operation_, master_));
+    CO_TRY(co_await leave_source());
+    CO_TRY(co_await store_declaration(operation_, master_, std::nullopt));
     add_verdict();
     co_await record();
-    done = co_await change_role(operation_, master_);
+    auto done = co_await change_role(operation_, master_);
     if (!done) {
       co_return explained(done.error(), "the cluster is no longer a standby, but {} is still read-only", master_.key());
     }
@@ -67,7 +60,7 @@ class StandbyPromotion {
     }
     report.message = format("{} {} writes, and no longer replicates from {}", master_.key(),
                             is_dry_run() ? "would take" : "takes", source_.server);
-    co_return done;
+    co_return Result<void>();
   }
 
  private:
@@ -79,9 +72,7 @@ class StandbyPromotion {
   // The promotion goes on without proof if the request overrides all of these.
   Result<void> lack_proof(std::initializer_list<Refusal> risks, std::string reason) {
     for (const auto risk : risks) {
-      if (auto refused = operation_.refuse(risk, "{}", reason); !refused) {
-        return refused;
-      }
+      TRY(operation_.refuse(risk, "{}", reason));
     }
     doubt_ = std::move(reason);
     return {};
@@ -145,19 +136,18 @@ class StandbyPromotion {
                     [&](const InstanceKey& name) { return name == other.master().key() || is_follower(name); });
     }
     const std::vector<std::string> no_files;
-    auto done = Result<void>();
-    for (std::size_t at = 0; done && at < servers.size(); ++at) {
+    for (std::size_t at = 0; at < servers.size(); ++at) {
       const auto server = co_await read_site_server(operation_, servers[at], no_files);
       if (server) {
-        done = check_other_server(*server, other);
+        CO_TRY(check_other_server(*server, other));
       } else if (!leads_standby) {
-        done = lack_proof({Refusal::second_writer},
+        CO_TRY(lack_proof({Refusal::second_writer},
                           format("{} of the other site cannot be read ({}), and may take writes; if it has been "
                                  "removed, repeat set-source",
-                                 servers[at], text_of(server.error())));
+                                 servers[at], text_of(server.error()))));
       }
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // A standby's group vouches for its servers. Returns what read_missing() does.
@@ -205,19 +195,14 @@ class StandbyPromotion {
       co_return judge_paired_standby(*paired);
     }
     const auto other = co_await read_other_site(operation_, own_, source_.server);
-    auto done = operation_.terms().site_pair(master_.key()) ? check_paired_primary(paired, other) : Result<void>();
-    if (done) {
-      done = other ? check_closed(*other)
-                   : lack_proof({Refusal::data_loss},
-                                format("the source {} cannot be read ({}), so it may take writes, or have transactions "
-                                       "that {} lacks",
-                                       source_.server, text_of(other.error()), master_.key()));
-    }
-    if (done && doubt_.empty()) {
-      done = co_await check_rest_of_site(*other);
-    }
-    if (!done) {
-      co_return done.error();
+    CO_TRY(operation_.terms().site_pair(master_.key()) ? check_paired_primary(paired, other) : Result<void>());
+    CO_TRY(other ? check_closed(*other)
+                 : lack_proof({Refusal::data_loss},
+                              format("the source {} cannot be read ({}), so it may take writes, or have transactions "
+                                     "that {} lacks",
+                                     source_.server, text_of(other.error()), master_.key())));
+    if (doubt_.empty()) {
+      CO_TRY(co_await check_rest_of_site(*other));
     }
     has_reverse_channel_ = has_reverse_channel_ || (other && other->reverse_channel);
     if (!other || !other->master().state.read_only) {
@@ -254,10 +239,7 @@ class StandbyPromotion {
       return missing().empty() || !is_running();
     };
     const auto deadline = Clock::now() + operation_.options.catch_up_timeout;
-    const auto waited = co_await await_state(operation_, master_, is_over, deadline);
-    if (!waited) {
-      co_return waited.error();
-    }
+    CO_TRY(co_await await_state(operation_, master_, is_over, deadline));
     operation_.step(recovery::Step::catch_up, begun, master_.key(), "waited for " + recovery::brief(*lacked));
     co_return missing().empty() ? Result<void>() : accept_missing();
   }
@@ -266,18 +248,16 @@ class StandbyPromotion {
   Done stop_channel() {
     if (channel() != nullptr) {
       const auto present = *channel();
-      const auto done = co_await stop_outside_channel(operation_, master_, present);
-      co_return done;
+      co_return co_await stop_outside_channel(operation_, master_, present);
     }
     const auto account = account_for(source_.server, operation_.options);
     const auto changes = has_reverse_channel_ && account ? outside_channel_changes(master_.state, source_, *account,
                                                                                    mysql::ThreadsAfterChange::none)
                                                          : Changes();
-    auto done = Result<void>();
-    for (std::size_t at = 0; done && at < changes.size(); ++at) {
-      done = co_await operation_.attempt(master_, changes[at]);
+    for (std::size_t at = 0; at < changes.size(); ++at) {
+      CO_TRY(co_await operation_.attempt(master_, changes[at]));
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   Done confirm() {
@@ -286,11 +266,11 @@ class StandbyPromotion {
       co_await pause_for(standstill);
     }
     const auto lacked = co_await read_missing();
-    auto done = !lacked ? lacked.error() : lacked->empty() ? Result<void>() : accept_missing();
-    if (done && doubt_.empty()) {
+    CO_TRY(!lacked ? lacked.error() : lacked->empty() ? Result<void>() : accept_missing());
+    if (doubt_.empty()) {
       operation_.step(recovery::Step::look_again, begun, other_master_, "is still read-only, and has nothing more");
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   Done leave_source() {

@@ -35,8 +35,7 @@ boost::asio::awaitable<Result<void>> ConnectionLimit::store(std::optional<Raised
 // The failure detector no longer watches a master that has been replaced.
 boost::asio::awaitable<Result<mysql::ResultSet>> ConnectionLimit::query(std::string statement) {
   if (auto& detector = context_.monitor.detector(); detector.last_seen(master_)) {
-    auto rows = co_await detector.query(master_, std::move(statement));
-    co_return rows;
+    co_return co_await detector.query(master_, std::move(statement));
   }
   const auto& options = context_.policy.operations;
   auto login = options.connect_options(master_);
@@ -51,8 +50,7 @@ boost::asio::awaitable<Result<mysql::ResultSet>> ConnectionLimit::query(std::str
   if (!control || !leads) {
     co_return control ? make_error(Errc::canceled, "this node is no longer the leader") : control.error();
   }
-  auto rows = co_await (*control)->select(statement, statement, deadline);
-  co_return rows;
+  co_return co_await (*control)->select(statement, statement, deadline);
 }
 
 boost::asio::awaitable<std::optional<std::uint64_t>> ConnectionLimit::read_number(std::string statement) {
@@ -62,8 +60,7 @@ boost::asio::awaitable<std::optional<std::uint64_t>> ConnectionLimit::read_numbe
 
 ConnectionLimit::Task ConnectionLimit::set_limit(std::uint64_t limit, std::string reason) {
   Lease lease(context_.store);
-  const bool leads = co_await lease.may_act();
-  if (!leads) {
+  if (!co_await lease.may_act()) {
     co_return;
   }
   auto statement = mysql::set_connection_limit_statement(limit).text;
@@ -93,8 +90,7 @@ ConnectionLimit::Task ConnectionLimit::raise(RoomFor room) {
   if (limit.raised <= limit.previous) {
     co_return;
   }
-  const auto saved = co_await store(limit);
-  if (saved) {
+  if (co_await store(limit)) {
     auto reason =
         format("it is full while its commits wait; raising max_connections from {} to {}", configured, limit.raised);
     co_await set_limit(limit.raised, std::move(reason));

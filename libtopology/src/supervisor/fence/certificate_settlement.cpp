@@ -163,8 +163,7 @@ asio::awaitable<void> CertificateSettlement::write_all(std::shared_ptr<Certifica
   while (!self->is_over_ && !self->pending_.empty()) {
     auto revisions = self->pending_;
     const auto count = std::ssize(revisions);
-    const bool written = co_await self->write(std::move(revisions));
-    if (written) {
+    if (co_await self->write(std::move(revisions))) {
       self->pending_.erase(self->pending_.begin(), self->pending_.begin() + count);
     } else if (!self->is_over_) {
       self->timer_.expires_after(retry_interval);

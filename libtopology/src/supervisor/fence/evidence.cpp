@@ -11,6 +11,7 @@
 #include "binlog/event.hpp"
 #include "control/failed_commits.hpp"
 #include "mysql/log_reader.hpp"
+#include "net/try.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "recovery/assessment.hpp"
 
@@ -42,8 +43,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> FenceEvidence::find_comple
   if (!committed_to_) {
     co_return before.version.is_mariadb() || before.read_only ? TransactionSet() : before.executed;
   }
-  auto committed = co_await mysql::read_transactions_before(control_, *committed_to_, deadline);
-  co_return committed;
+  co_return co_await mysql::read_transactions_before(control_, *committed_to_, deadline);
 }
 
 boost::asio::awaitable<FencedMaster> FenceEvidence::after_fence(const ServerState& before,
@@ -115,8 +115,7 @@ boost::asio::awaitable<std::optional<TransactionSet>> find_crashed_log(mysql::Se
       break;
     }
     const BinlogCoordinates end{name, file.number<std::uint64_t>("File_size").value_or(0)};
-    const bool has_crashed = co_await ends_with_commit(server, end, login, deadline);
-    if (has_crashed) {
+    if (co_await ends_with_commit(server, end, login, deadline)) {
       co_return before->united(state.purged);
     }
     break;
@@ -243,23 +242,16 @@ boost::asio::awaitable<Result<bool>> has_completed_commits(mysql::ConnectOptions
   if (!server) {
     co_return server.error();
   }
-  auto files = co_await (*server)->read_binary_logs(deadline);
-  if (!files) {
-    co_return files.error();
-  }
-  for (auto first = files->end(); first != files->begin();) {
+  CO_TRY_ASSIGN(auto files, co_await (*server)->read_binary_logs(deadline));
+  for (auto first = files.end(); first != files.begin();) {
     const auto file = *--first;
     deadline = log_deadline();
-    const auto before = co_await (*server)->read_logged_before(file, deadline);
-    if (!before) {
-      co_return before.error();
-    }
-    if (shared.contains(*before)) {
-      files->erase(files->begin(), first);
-      auto reading = (*server)->version().is_mariadb() ? read_mariadb_tail(**server, *files, shared, is_wanted)
+    CO_TRY_ASSIGN(const auto before, co_await (*server)->read_logged_before(file, deadline));
+    if (shared.contains(before)) {
+      files.erase(files.begin(), first);
+      auto reading = (*server)->version().is_mariadb() ? read_mariadb_tail(**server, files, shared, is_wanted)
                                                        : read_mysql_tail(login, file, shared);
-      auto has_completed = co_await std::move(reading);
-      co_return has_completed;
+      co_return co_await std::move(reading);
     }
   }
   co_return make_error(Errc::unsupported, "they have been purged");

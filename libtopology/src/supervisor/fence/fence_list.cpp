@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/pause.hpp"
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/lost_downtime.hpp"
 #include "supervisor/state/job_list.hpp"
@@ -37,10 +38,7 @@ struct FenceHistory {
 };
 
 Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& view) {
-  auto recoveries = view.recoveries({.page = {0, most_recoveries}});
-  if (!recoveries) {
-    return recoveries.error();
-  }
+  TRY_ASSIGN(auto recoveries, view.recoveries({.page = {0, most_recoveries}}));
   std::optional<Error> error;
   const StepsOf steps_of = [&](const std::string& uid) {
     auto steps = view.steps(uid);
@@ -49,8 +47,8 @@ Result<FenceHistory> read_history(std::vector<DeposedMaster> noted, StoreView& v
     }
     return steps ? std::move(*steps) : std::vector<RecoveryStep>();
   };
-  auto masters = old_masters_of(*recoveries, steps_of, std::move(noted));
-  return error ? Result<FenceHistory>(*error) : FenceHistory{std::move(*recoveries), std::move(masters)};
+  auto masters = old_masters_of(recoveries, steps_of, std::move(noted));
+  return error ? Result<FenceHistory>(*error) : FenceHistory{std::move(recoveries), std::move(masters)};
 }
 
 }  // namespace
@@ -74,8 +72,7 @@ asio::awaitable<bool> FenceList::load() {
   }
   [[maybe_unused]] const auto recoveries = co_await context_.read_global_switch();
   Result<FenceHistory> history = make_error(Errc::busy, "the state cannot be read");
-  const bool has_records = co_await context_.keeper->load();
-  if (has_records) {
+  if (co_await context_.keeper->load()) {
     const auto question = [noted = noted_as_old_master(*context_.notes)](StoreView& view) {
       return read_history(noted, view);
     };

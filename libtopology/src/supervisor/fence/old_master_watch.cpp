@@ -120,8 +120,7 @@ asio::awaitable<void> OldMasterWatch::run(std::shared_ptr<OldMasterWatch> self) 
       self->set_reading({});
       continue;
     }
-    const bool is_fenced = co_await self->fence(*control);
-    if (is_fenced) {
+    if (co_await self->fence(*control)) {
       self->set_reading({});
       co_await self->monitor(*control);
       self->set_reading({});

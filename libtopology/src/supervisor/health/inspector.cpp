@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "net/try.hpp"
 #include "topology/supervisor.hpp"
 
 namespace topology {
@@ -54,12 +55,8 @@ Result<Inspector> Inspector::scan(const InstanceKey& seed, const SupervisorPolic
   }
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
   auto impl = std::make_unique<Impl>(policy);
-  if (const auto seen = impl->wait_for(impl->discovery.discover(seed)); !seen) {
-    return seen.error();
-  }
-  if (const auto settled = impl->wait_for(impl->discovery.settled(deadline)); !settled) {
-    return settled.error();
-  }
+  TRY(impl->wait_for(impl->discovery.discover(seed)));
+  TRY(impl->wait_for(impl->discovery.settled(deadline)));
   return Inspector(std::move(impl));
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/pause.hpp"
 #include "core/time_slice.hpp"
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/own_settings.hpp"
@@ -233,21 +234,15 @@ asio::awaitable<void> ReadinessService::Impl::check(std::shared_ptr<Impl> self, 
 // ---- Asking and judging ---------------------------------------------------------------------------------------------
 
 asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& facts) const {
-  const auto disabled = co_await context_.store.ask(std::mem_fn(&StoreView::recoveries_disabled));
-  if (!disabled) {
-    co_return disabled.error();
-  }
+  CO_TRY_ASSIGN(const auto disabled, co_await context_.store.ask(std::mem_fn(&StoreView::recoveries_disabled)));
   const auto now = stored_now();
   const auto& topology = *facts.view.topology;
   RecoveryQuery query;
   query.ended_since = now - longest_recovery_block(topology, *facts.policy);
   query.notice = RecoveryNotice::unacknowledged;
   const auto question = [query](StoreView& view) { return view.recoveries(query); };
-  const auto recent = co_await context_.store.ask(question);
-  if (!recent) {
-    co_return recent.error();
-  }
-  for (const auto& recovery : *recent) {
+  CO_TRY_ASSIGN(const auto recent, co_await context_.store.ask(question));
+  for (const auto& recovery : recent) {
     const bool blocks = recovery.blocks_next(now - recovery_block_of(recovery.cluster_id, topology, *facts.policy));
     if (blocks && can_block(recovery, RecoveredKind::master)) {
       facts.recent_recoveries.push_back(recovery);
@@ -256,7 +251,7 @@ asio::awaitable<Result<void>> ReadinessService::Impl::read_decisions(Facts& fact
       facts.all.blocked_moves.push_back(recovery.cluster_id);
     }
   }
-  facts.all.recoveries = *disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
+  facts.all.recoveries = disabled ? GlobalRecoveries::disabled : GlobalRecoveries::enabled;
   co_return Result<void>();
 }
 
@@ -317,10 +312,7 @@ asio::awaitable<Result<void>> ReadinessService::Impl::gather(const ClusterSelect
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::ask_and_judge(ClusterSelection selection,
                                                                                 Settings settings) {
   Facts facts(context_.view(selection.topology), policy_);
-  const auto gathered = co_await gather(selection, settings, facts);
-  if (!gathered) {
-    co_return gathered.error();
-  }
+  CO_TRY(co_await gather(selection, settings, facts));
   auto clusters = co_await judge(selection, facts);
   const auto age = clusters.size() == 1 && selection.is_requested ? Settings::fresh : settings;
   co_await predictions_.confirm(clusters, facts.all, age);
@@ -344,8 +336,7 @@ asio::awaitable<std::vector<WhatIf>> ReadinessService::Impl::what_if(std::shared
   const auto gathered = co_await self->gather(selection, Settings::recent, facts);
   facts.all.recoveries = gathered ? facts.all.recoveries : GlobalRecoveries::unknown;
   const auto clusters = co_await self->judge(selection, facts);
-  auto results = co_await self->predictions_.what_if(clusters, dead, facts.all);
-  co_return results;
+  co_return co_await self->predictions_.what_if(clusters, dead, facts.all);
 }
 
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std::shared_ptr<Impl> self,
@@ -359,8 +350,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness(std:
       selection.clusters.push_back(&each);
     }
   }
-  auto answer = co_await self->ask_and_judge(std::move(selection), settings);
-  co_return answer;
+  co_return co_await self->ask_and_judge(std::move(selection), settings);
 }
 
 asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_recovered_clusters(
@@ -369,8 +359,7 @@ asio::awaitable<ReadinessService::Answer> ReadinessService::Impl::readiness_of_r
   auto selection = self->recovered_clusters();
   const auto view = self->context_.view(selection.topology);
   std::erase_if(selection.clusters, [&](const Cluster* cluster) { return !is_listed(*cluster, view); });
-  auto answer = co_await self->ask_and_judge(std::move(selection), Settings::recent);
-  co_return answer;
+  co_return co_await self->ask_and_judge(std::move(selection), Settings::recent);
 }
 
 // ---- The service ----------------------------------------------------------------------------------------------------

@@ -69,8 +69,7 @@ asio::awaitable<bool> lacks_markers(ServerControl& server, const recovery::Pseud
   };
   for (auto file = files->rbegin(); file != files->rend() && !is_found && events < most_events; ++file) {
     const mysql::LogRange range{{*file}, ""};
-    const auto scanned = co_await scan_log(server, range, settings, visit);
-    if (!scanned) {
+    if (!co_await scan_log(server, range, settings, visit)) {
       co_return false;
     }
   }

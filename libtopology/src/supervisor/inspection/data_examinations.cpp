@@ -5,6 +5,7 @@
 #include "core/server_start.hpp"
 #include "engine/log_scan.hpp"
 #include "engine/restart_checks.hpp"
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/log_continuity.hpp"
@@ -32,19 +33,13 @@ namespace {
 asio::awaitable<Result<bool>> scan(mysql::ServerControl& server, ErrantEvents& events, BinlogCoordinates& from,
                                    const recovery::PseudoGtid& limits) {
   auto deadline = Clock::now() + limits.read_timeout;
-  const auto files = co_await server.read_binary_logs(deadline);
-  if (!files) {
-    co_return files.error();
-  }
-  auto file = std::ranges::find(*files, from.file);
-  for (auto earlier = files->end(); file == files->end() && earlier != files->begin();) {
+  CO_TRY_ASSIGN(const auto files, co_await server.read_binary_logs(deadline));
+  auto file = std::ranges::find(files, from.file);
+  for (auto earlier = files.end(); file == files.end() && earlier != files.begin();) {
     const mysql::LogRange first{{*--earlier, 4}, "", 3};
     deadline = Clock::now() + limits.read_timeout;
-    const auto read = co_await server.read_log_events(first, deadline);
-    if (!read) {
-      co_return read.error();
-    }
-    file = events.begin_after(*read) ? earlier : file;
+    CO_TRY_ASSIGN(const auto read, co_await server.read_log_events(first, deadline));
+    file = events.begin_after(read) ? earlier : file;
   }
   bool goes_on = true;
   const std::function<bool(const mysql::LogEvent&)> visit = [&](const mysql::LogEvent& event) {
@@ -52,12 +47,9 @@ asio::awaitable<Result<bool>> scan(mysql::ServerControl& server, ErrantEvents& e
     from = events.position() == event.position ? BinlogCoordinates{*file, event.position} : from;
     return goes_on;
   };
-  for (; goes_on && file != files->end(); ++file) {
+  for (; goes_on && file != files.end(); ++file) {
     const mysql::LogRange range{{*file, *file == from.file ? from.position : 0}, ""};
-    const auto scanned = co_await scan_log(server, range, limits, visit);
-    if (!scanned) {
-      co_return scanned.error();
-    }
+    CO_TRY(co_await scan_log(server, range, limits, visit));
   }
   co_return events.has_seen_all() || events.has_changed_data();
 }
@@ -358,23 +350,17 @@ DataExaminations::Done DataExaminations::examine_restart(mysql::ServerControl& c
     unflushed->keeps_rows = false;
   }
   const auto last_mark = context_.keeper->data_mark(server.key);
-  auto found = co_await operations::examine_restart(control, *state, unflushed, last_mark, timeout);
-  if (!found) {
-    co_return found.error();
-  }
+  CO_TRY_ASSIGN(auto found, co_await operations::examine_restart(control, *state, unflushed, last_mark, timeout));
   // A master's log does not show what it has lost, and neither does that of a replica after several crashes.
-  const auto& crashes = found->logs_after_crashes;
-  auto gap = crashes.empty() || found->doubt ? TransactionSet()
-             : is_replica                    ? applied_by(server)
-                                             : recovery::logged_by(*state);
+  const auto& crashes = found.logs_after_crashes;
+  auto gap = crashes.empty() || found.doubt ? TransactionSet()
+             : is_replica                   ? applied_by(server)
+                                            : recovery::logged_by(*state);
   if (crashes.size() == 1 && is_replica) {
     LogContinuity log(*state, applied_by(server), std::nullopt);
-    const auto read =
-        co_await find_gap(control, std::move(log), {crashes.front()}, context_.policy.recovery.pseudo_gtid);
-    if (!read) {
-      co_return read.error();
-    }
-    gap = read->value_or(gap);
+    CO_TRY_ASSIGN(const auto read,
+                  co_await find_gap(control, std::move(log), {crashes.front()}, context_.policy.recovery.pseudo_gtid));
+    gap = read.value_or(gap);
   }
   const auto& note = note_on(*context_.notes, server.key);
   // An operator or a rebuild may have settled the question meanwhile.
@@ -390,7 +376,7 @@ DataExaminations::Done DataExaminations::examine_restart(mysql::ServerControl& c
       context_.keeper->add_doubt_below(server.key, "has a gap in its binary log since a crash");
     }
   };
-  co_await store(server.key, std::move(found->doubt), end_process);
+  co_await store(server.key, std::move(found.doubt), end_process);
   co_return Result<void>();
 }
 

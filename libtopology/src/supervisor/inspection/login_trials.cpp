@@ -7,6 +7,7 @@
 
 #include "control/privileges.hpp"
 #include "core/error_numbers.hpp"
+#include "net/try.hpp"
 #include "operations/failover/recovery_context.hpp"
 #include "topology/mysql/session.hpp"
 
@@ -29,13 +30,10 @@ asio::awaitable<Result<std::size_t>> log_in_once(mysql::ConnectOptions login) {
   const auto executor = co_await asio::this_coro::executor;
   const auto deadline = std::chrono::steady_clock::now() + recovery::slow_login_timeout;
   login.enables_autocommit = false;
-  const auto session = co_await mysql::Session::connect(executor, std::move(login), deadline);
-  if (!session) {
-    co_return session.error();
-  }
+  CO_TRY_ASSIGN(const auto session, co_await mysql::Session::connect(executor, std::move(login), deadline));
   // MariaDB admits an account whose password has expired, and refuses its statements (tried on 10.11).
-  const auto answer = co_await (*session)->query("DO 0; SHOW GRANTS", deadline);
-  co_await (*session)->close(deadline);
+  const auto answer = co_await session->query("DO 0; SHOW GRANTS", deadline);
+  co_await session->close(deadline);
   if (!answer) {
     co_return answer.error();
   }

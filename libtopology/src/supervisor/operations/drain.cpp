@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/drain_plan.hpp"
 #include "policy/intent.hpp"
@@ -54,64 +55,63 @@ class ClusterDrain {
 
   // Changes nothing.
   Done check() {
-    auto done = co_await read();
-    for (std::size_t at = 0; done && at < plan_.objections.size(); ++at) {
-      done = enforce(plan_.objections[at]);
+    CO_TRY(co_await read());
+    for (std::size_t at = 0; at < plan_.objections.size(); ++at) {
+      CO_TRY(enforce(plan_.objections[at]));
     }
-    for (std::size_t at = 0; done && at < plan_.moves.size(); ++at) {
+    for (std::size_t at = 0; at < plan_.moves.size(); ++at) {
       auto move = operations::relocate(plan_.moves[at].first, plan_.moves[at].second);
       const auto report = co_await run_.rehearse(std::move(move));
-      done = outcome_of(report);
+      CO_TRY(outcome_of(report));
     }
-    if (done && !plan_.candidates.empty() && plan_.moves.empty()) {
-      done = co_await choose_successor();
+    if (!plan_.candidates.empty() && plan_.moves.empty()) {
+      CO_TRY(co_await choose_successor());
     }
-    if (!done || retires()) {
-      co_return done;
+    if (retires()) {
+      co_return Result<void>();
     }
     const DrainRun::Obstacle tables = [this] { return find_temporary_tables(run_, leaving_); };
     const auto deadline = operations::Clock::now() + (run_.options.dry_run || allows(Refusal::blockers) ? 0s : 10s);
     const auto open = co_await run_.await(tables, deadline);
-    co_return !open ? open.error() : open->empty() ? done : enforce({Refusal::blockers, *open});
+    co_return !open ? open.error() : open->empty() ? Result<void>() : enforce({Refusal::blockers, *open});
   }
 
   Done carry_out() {
-    auto done = co_await move_replicas();
-    if (done && !plan_.candidates.empty()) {
-      done = co_await take_over();
+    CO_TRY(co_await move_replicas());
+    if (!plan_.candidates.empty()) {
+      CO_TRY(co_await take_over());
     }
-    if (done && !run_.options.dry_run && (retires() || !run_.options.force)) {
-      const DrainRun::Obstacle obstacle = [this] { return find_obstacle(); };
-      const auto deadline = operations::Clock::now() + 10s;
-      const auto left = co_await run_.await(obstacle, deadline);
-      done = !left ? left.error() : left->empty() ? done : refusal("{}", *left);
+    if (!run_.options.dry_run && (retires() || !run_.options.force)) {
+      const DrainRun::Obstacle blocker = [this] { return find_obstacle(); };
+      CO_TRY_ASSIGN(const auto left, co_await run_.await(blocker, operations::Clock::now() + 10s));
+      if (!left.empty()) {
+        co_return refusal("{}", left);
+      }
     }
-    for (auto key = leaving_.begin(); done && key != leaving_.end(); ++key) {
-      done = co_await record(*key);
+    for (const auto& key : leaving_) {
+      CO_TRY(co_await record(key));
     }
-    if (done && !run_.options.dry_run && run_.drains.context.policy.chooses_stream_replica) {
+    if (!run_.options.dry_run && run_.drains.context.policy.chooses_stream_replica) {
       const DrainRun::Obstacle readers = [this] { return find_readers(); };
       const auto deadline = operations::Clock::now() + 15s;
       const auto left = co_await run_.await(readers, deadline);
       run_.report.warnings.insert(run_.report.warnings.end(), left && !left->empty() ? 1 : 0, left ? *left : "");
     }
     if (const auto* const home = run_.drains.context.keeper->record_of(*leaving_.begin());
-        done && run_.options.dry_run && home != nullptr && leaving_.contains(home->second.stream.replica) &&
+        run_.options.dry_run && home != nullptr && leaving_.contains(home->second.stream.replica) &&
         can_move_stream(home->second, run_.view)) {
       run_.report.warnings.push_back(
           format("the stream would move from {}, which ends the sessions of its readers; they need GTIDs to continue",
                  home->second.stream.replica));
     }
-    if (done) {
-      warn_of_guests();
-    }
-    if (done && plan_.lower_wait_count) {
+    warn_of_guests();
+    if (plan_.lower_wait_count) {
       run_.report.warnings.push_back(
           format("semi-sync is lowered until {}, so a failure of the master may lose commits",
                  retires() ? "a replica is added" : "undrain"));
-      done = co_await run_.set_wait_count(*plan_.master, *plan_.lower_wait_count);
+      CO_TRY(co_await run_.set_wait_count(*plan_.master, *plan_.lower_wait_count));
     }
-    co_return done;
+    co_return Result<void>();
   }
 
  private:
@@ -190,10 +190,7 @@ class ClusterDrain {
   }
 
   asio::awaitable<Result<std::string>> find_obstacle() {
-    const auto done = co_await read();
-    if (!done) {
-      co_return done.error();
-    }
+    CO_TRY(co_await read());
     const auto objection =
         std::ranges::find_if(plan_.objections, [this](const auto& each) { return !allows(each.refusal); });
     co_return !plan_.candidates.empty() ? format("{} is the master", *plan_.master)
@@ -203,16 +200,16 @@ class ClusterDrain {
   }
 
   Done move_replicas() {
-    auto done = co_await read();
-    for (std::size_t at = 0; done && at < plan_.moves.size(); ++at) {
+    CO_TRY(co_await read());
+    for (std::size_t at = 0; at < plan_.moves.size(); ++at) {
       auto move = operations::relocate(plan_.moves[at].first, plan_.moves[at].second);
       auto step = format("move {} below {}", move.instance, *move.destination);
-      done = co_await run_.operate(std::move(step), std::move(move));
+      CO_TRY(co_await run_.operate(std::move(step), std::move(move)));
     }
-    if (done && !plan_.moves.empty()) {
-      done = co_await read();
+    if (!plan_.moves.empty()) {
+      CO_TRY(co_await read());
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   Done choose_successor() {
@@ -236,13 +233,12 @@ class ClusterDrain {
     auto takeover = operations::takeover(*plan_.master, successor_.value_or(plan_.candidates.front()));
     auto step = format("make {} the master in place of {}", *takeover.destination, takeover.instance);
     plan_.master = takeover.destination;
-    if (done) {
-      done = co_await run_.operate(std::move(step), std::move(takeover));
+    CO_TRY(done);
+    CO_TRY(co_await run_.operate(std::move(step), std::move(takeover)));
+    if (!run_.options.dry_run) {
+      CO_TRY(co_await move_replicas());  // those that the takeover has left behind
     }
-    if (done && !run_.options.dry_run) {
-      done = co_await move_replicas();  // those that the takeover has left behind
-    }
-    co_return done;
+    co_return Result<void>();
   }
 
   // A repeated drain keeps the state from before the first one.
@@ -265,13 +261,9 @@ class ClusterDrain {
                                             .was_semi_sync_replica = server.semi_sync.replica_enabled});
     state.master_wait_count = std::max(state.master_wait_count, plan_.lower_wait_count ? plan_.wait_count : 0);
     const std::function<void(MemberNote&)> keep = [state](MemberNote& note) { note.drain = state; };
-    auto done = co_await run_.drains.context.keeper->amend(key, keep);
-    if (done) {
-      Command begin =
-          BeginDowntime{{key, run_.options.owner, drain_reason(state), stored_now(), stored_now() + length}};
-      done = co_await run_.store(std::move(begin));
-    }
-    co_return done;
+    CO_TRY(co_await run_.drains.context.keeper->amend(key, keep));
+    Command begin = BeginDowntime{{key, run_.options.owner, drain_reason(state), stored_now(), stored_now() + length}};
+    co_return co_await run_.store(std::move(begin));
   }
 
   DrainRun& run_;
@@ -310,14 +302,13 @@ DrainRun::Done drain_servers(DrainRun& run) {
     co_return busy ? refusal(Refusal::busy, "{}", *busy) : busy.error();
   }
   run.reserve(all_members);
-  auto done = Result<void>();
-  for (auto each = clusters.begin(); done && each != clusters.end(); ++each) {
-    done = co_await each->check();
+  for (auto& each : clusters) {
+    CO_TRY(co_await each.check());
   }
-  for (auto each = clusters.begin(); done && each != clusters.end(); ++each) {
-    done = co_await each->carry_out();
+  for (auto& each : clusters) {
+    CO_TRY(co_await each.carry_out());
   }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace topology::supervisor

@@ -5,6 +5,7 @@
 
 #include "core/pause.hpp"
 #include "engine/run_all.hpp"
+#include "net/try.hpp"
 
 namespace topology::supervisor {
 
@@ -139,9 +140,7 @@ asio::awaitable<Result<std::string>> DrainRun::await(Obstacle obstacle, operatio
       co_return make_error(Errc::canceled, drains.context.is_stopped ? "this node no longer leads; repeat the command"
                                                                      : "the client has disconnected");
     }
-    if (const auto wanted = check_not_aborted(); !wanted) {
-      co_return wanted.error();
-    }
+    CO_TRY(check_not_aborted());
     if (Clock::now() >= next_note) {
       show("waiting: " + *reason);
       next_note = Clock::now() + 5s;

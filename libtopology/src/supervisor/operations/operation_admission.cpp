@@ -1,6 +1,7 @@
 // Decides when a planned operation may begin, and when it must give way.
 #include "core/pause.hpp"
 #include "engine/operation.hpp"
+#include "net/try.hpp"
 #include "supervisor/operations/planned_operations.hpp"
 #include "supervisor/state/job_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -106,19 +107,15 @@ asio::awaitable<Result<void>> PlannedOperations::lock(JobPtr job) {
       context_.log.warning({.instance = request.instance.to_string()}, "{}", error.context);
       co_return error;
     }
-    const auto other = find_blocker(*job);
-    if (!other) {
-      co_return other.error();
-    }
-    if (*other == nullptr && !awaits_undo(*job, jobs_)) {
+    CO_TRY_ASSIGN(const auto other, find_blocker(*job));
+    if (other == nullptr && !awaits_undo(*job, jobs_)) {
       break;
     }
-    if (*other != nullptr && steady_clock::now() >= deadline) {
-      co_return refusal((*other)->stage == Job::Stage::running ? Refusal::busy : Refusal::interrupted_takeover,
-                        "{} of {} has not ended; try again later", (*other)->request.operation,
-                        (*other)->request.instance);
+    if (other != nullptr && steady_clock::now() >= deadline) {
+      co_return refusal(other->stage == Job::Stage::running ? Refusal::busy : Refusal::interrupted_takeover,
+                        "{} of {} has not ended; try again later", other->request.operation, other->request.instance);
     }
-    has_awaited_takeover = has_awaited_takeover || (*other != nullptr && (*other)->is_takeover());
+    has_awaited_takeover = has_awaited_takeover || (other != nullptr && other->is_takeover());
     co_await pause_for(5ms);
   }
   // An undo makes the old master writable within the same write term.

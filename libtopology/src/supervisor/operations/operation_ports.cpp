@@ -1,5 +1,6 @@
 // Connects planned operations with the hooks and the records.
 #include "engine/operation.hpp"
+#include "net/try.hpp"
 #include "operations/rebuild/copy.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/destroyed_gtids.hpp"
@@ -60,8 +61,7 @@ asio::awaitable<Result<std::optional<InstanceKey>>> start_rehearsal_donor(Contex
   options.values.command = options.values.requested_command = "rehearse-rescue";
   LiveRecovery unlisted({}, {});
   RecoveryHooks hooks(unlisted, std::move(options));
-  auto donor = co_await hooks.start_donor(std::move(request));
-  co_return donor;
+  co_return co_await hooks.start_donor(std::move(request));
 }
 
 // A new note is filed with the master's cluster: a lost member is in a part of the topology that has no record.
@@ -190,10 +190,7 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
   const auto term = context_.keeper->find(server);
   const auto master_key =
       context_.keeper->outside_source(server) && term->writer == server ? server : *request.destination;
-  const auto noted = co_await record_possible_holders(context_, destroyed, master_key);
-  if (!noted) {
-    co_return noted;
-  }
+  CO_TRY(co_await record_possible_holders(context_, destroyed, master_key));
   const auto earlier = context_.view().note_on(server).rewind;
   const bool is_new_file = !saved_to.empty() && (!earlier || earlier->saved_to != saved_to);
   if (const auto* const master = context_.fence_list->find(server); master != nullptr && is_new_file) {
@@ -201,10 +198,7 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
     commands.emplace_back(RecordRecoveryStep{divergence_remark(
         *master, format("{} is being rebuilt; the transactions that only it has are saved in {} on {}", server,
                         saved_to, context_.hostname))});
-    const auto recorded = co_await context_.store.apply(std::move(commands));
-    if (!recorded) {
-      co_return recorded.error();
-    }
+    CO_TRY(co_await context_.store.apply(std::move(commands)));
   }
   if (const auto* const home = context_.keeper->record_of(master_key)) {
     auto& starts = context_.keeper->records()[home->first].log_starts;
@@ -212,8 +206,7 @@ asio::awaitable<Result<void>> PlannedOperations::record_rebuild(const operations
     starts.push_back({server, std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now())});
   }
   const std::function<void(MemberNote&)> count = [rewind](MemberNote& note) { mark_incomplete(note, rewind); };
-  const auto stored = co_await context_.keeper->amend(server, count);
-  co_return stored;
+  co_return co_await context_.keeper->amend(server, count);
 }
 
 }  // namespace topology::supervisor

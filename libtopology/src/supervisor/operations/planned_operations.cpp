@@ -6,6 +6,7 @@
 #include "core/stored_json.hpp"
 #include "engine/operation.hpp"
 #include "engine/run_all.hpp"
+#include "net/try.hpp"
 #include "operations/prediction.hpp"
 #include "operations/refusal_kind.hpp"
 #include "policy/commit_watch.hpp"
@@ -205,8 +206,7 @@ asio::awaitable<operations::Report> PlannedOperations::predict(operations::Reque
   }
   auto prediction = (is_takeover ? operations::predict_takeover : operations::dry_run)(std::move(request), topology,
                                                                                        std::move(chosen));
-  auto report = co_await std::move(prediction);
-  co_return report;
+  co_return co_await std::move(prediction);
 }
 
 asio::awaitable<OperationResult> PlannedOperations::run(operations::Request request,
@@ -256,8 +256,7 @@ asio::awaitable<bool> PlannedOperations::may_act(Job& job) {
   }
   std::vector<InstanceKey> servers(job.locks.exclusive.begin(), job.locks.exclusive.end());
   co_await context_.await_receiver_restarts(std::move(servers));
-  const bool allowed = co_await job.lease.may_act();
-  co_return allowed;
+  co_return co_await job.lease.may_act();
 }
 
 asio::awaitable<Result<void>> PlannedOperations::save(Job& job, std::string journal) {
@@ -573,10 +572,7 @@ std::vector<RunningOperation> PlannedOperations::running() const {
 }
 
 asio::awaitable<Result<std::set<std::string>>> PlannedOperations::journaled_ids() {
-  const auto journals = co_await context_.store.ask(std::mem_fn(&StoreView::journals));
-  if (!journals) {
-    co_return journals.error();
-  }
+  CO_TRY_ASSIGN(const auto journals, co_await context_.store.ask(std::mem_fn(&StoreView::journals)));
   std::set<std::string> ids;
   if (!co_await context_.keeper->load()) {
     co_return make_error(Errc::busy, "the records of the clusters cannot be read");
@@ -586,7 +582,7 @@ asio::awaitable<Result<std::set<std::string>>> PlannedOperations::journaled_ids(
       ids.insert(record.pair->change->id);
     }
   }
-  for (const auto& [uid, text] : *journals) {
+  for (const auto& [uid, text] : journals) {
     if (const auto stored = stored::from_text<StoredOperation>(text)) {
       ids.insert(stored->id);
     }

@@ -1,6 +1,7 @@
 // It is recorded like a master that was made writable again: no server is replaced, and no recovery is blocked.
 #include "supervisor/operations/promotion_record.hpp"
 
+#include "net/try.hpp"
 #include "supervisor/recovery/history.hpp"
 #include "supervisor/state/record_keeper.hpp"
 #include "topology/cluster_info.hpp"
@@ -57,13 +58,9 @@ boost::asio::awaitable<Result<void>> record_promotion(Context& context, const op
   options.has_post_hooks = false;
   options.acknowledgement = "promotion of a standby";
   StoredJournal journal(context.store, std::move(options));
-  const auto epoch = co_await journal.claim();
-  if (!epoch) {
-    co_return epoch.error();
-  }
+  CO_TRY(co_await journal.claim());
   const auto result = as_recovery(report, source);
-  const auto done = co_await journal.finish(result);
-  co_return done;
+  co_return co_await journal.finish(result);
 }
 
 }  // namespace topology::supervisor

@@ -1,5 +1,6 @@
 // Checks a request against what only a supervisor knows: maintenance, the fence list and the promotion rules.
 #include "engine/operation.hpp"
+#include "net/try.hpp"
 #include "policy/own_settings.hpp"
 #include "policy/recovery_history.hpp"
 #include "supervisor/fence/evidence.hpp"
@@ -110,18 +111,15 @@ asio::awaitable<Result<void>> prepare_rebuild(OperationStore& store, const Fleet
     request.destination = request.destination.value_or(options.resolve(record.source->server));
     co_return Result<void>();
   }
-  auto done = choose_donor(request, *view.topology, deposed, options);
-  done = done ? check_rebuild_source(request, options) : done;
-  if (!done || deposed == nullptr || deposed->is_settled || !deposed->was_master || options.save_directory.empty() ||
+  CO_TRY(choose_donor(request, *view.topology, deposed, options));
+  CO_TRY(check_rebuild_source(request, options));
+  if (deposed == nullptr || deposed->is_settled || !deposed->was_master || options.save_directory.empty() ||
       request.destination != rejoin_request(*view.topology, *deposed).destination.value()) {
-    co_return done;
+    co_return Result<void>();
   }
-  const auto proved = co_await read_unacknowledged(store, deposed->recovery_uid);
-  if (!proved) {
-    co_return proved.error();
-  }
-  options.unacknowledged = proved->value_or(TransactionSet());
-  co_return done;
+  CO_TRY_ASSIGN(const auto proved, co_await read_unacknowledged(store, deposed->recovery_uid));
+  options.unacknowledged = proved.value_or(TransactionSet());
+  co_return Result<void>();
 }
 
 // The source of a standby may be a proxy, through which no copy can be made.
@@ -201,9 +199,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
     co_return make_error(Errc::invalid_argument, format("there is no operation '{}'", request.operation));
   }
   const auto view = context_.view();
-  if (const auto allowed = check_no_guest(request, *row, view); !allowed) {
-    co_return allowed;
-  }
+  CO_TRY(check_no_guest(request, *row, view));
   const auto own = settings_at(request.instance, *view.topology, context_.policy);
   options.choice = choice_with(own, context_.policy);
   options.catch_up_timeout = own.catch_up_timeout ? *own.catch_up_timeout : options.catch_up_timeout;
@@ -225,8 +221,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (!needs_fence_list) {
     co_return Result<void>();
   }
-  const bool is_loaded = co_await context_.fence_list->load();
-  if (!is_loaded) {
+  if (!co_await context_.fence_list->load()) {
     co_return make_error(Errc::busy, "the state cannot be read");
   }
   const auto masters = context_.fence_list->with_settled();
@@ -243,8 +238,7 @@ asio::awaitable<Result<void>> PlannedOperations::check(operations::Request& requ
   if (row->kind == operations::Kind::rebuild) {
     co_await prefer_paired_master(context_, request);
     const auto* const deposed = found == masters.end() ? nullptr : &*found;
-    const auto prepared = co_await prepare_rebuild(context_.store, view, deposed, request, options);
-    co_return prepared;
+    co_return co_await prepare_rebuild(context_.store, view, deposed, request, options);
   }
   if (row->kind == Kind::rejoin && request.destination) {
     request.siblings = keys_of_replicas(*view.topology, *request.destination);

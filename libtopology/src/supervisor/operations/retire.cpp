@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/error_numbers.hpp"
+#include "net/try.hpp"
 #include "operations/rejoin/comparison.hpp"
 #include "policy/data_doubts.hpp"
 #include "policy/drain_plan.hpp"
@@ -50,44 +51,41 @@ class ServerRetirement {
 
   // Changes nothing.
   Done check() {
-    auto done = co_await read();
-    done = done ? check_role() : done;
-    done = done ? check_replicas() : done;
-    if (done && answers() && !run_.options.accept_data_loss) {
-      done = co_await check_transactions();
+    CO_TRY(co_await read());
+    CO_TRY(check_role());
+    CO_TRY(check_replicas());
+    if (answers() && !run_.options.accept_data_loss) {
+      CO_TRY(co_await check_transactions());
     }
     const auto resets = on_each_channel("reset-replica");
-    for (std::size_t at = 0; done && at < resets.size(); ++at) {
+    for (std::size_t at = 0; at < resets.size(); ++at) {
       const auto report = co_await run_.rehearse(resets[at]);
       // The drain judges semi-sync, and may lower it first.
       if (report.end != operations::End::done && report.error.refusal != info(Refusal::semi_sync).name) {
-        done = Error{.code = Errc::unsupported, .context = report.message, .refusal = report.error.refusal};
+        co_return Error{.code = Errc::unsupported, .context = report.message, .refusal = report.error.refusal};
       }
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   // Until the write term has let it go, a failover may need its relay log.
   Done detach() {
-    auto done = co_await check();
-    if (done && answers() && !server().instance()->read_only) {
+    CO_TRY(co_await check());
+    if (answers() && !server().instance()->read_only) {
       auto step = format("make {} read-only", key_);
       auto request = operations::set_read_only(key_);
-      done = co_await run_.operate(std::move(step), std::move(request));
+      CO_TRY(co_await run_.operate(std::move(step), std::move(request)));
     }
-    if (done) {
-      done = co_await change_channels("stop-replica", "stop the replication of");
-    }
-    if (done && !run_.options.dry_run) {
+    CO_TRY(co_await change_channels("stop-replica", "stop the replication of"));
+    if (!run_.options.dry_run) {
       const DrainRun::Obstacle obstacle = [this] { return find_obstacle(); };
       const auto deadline = operations::Clock::now() + std::min(run_.options.timeout, stale_session_time);
       const auto left = co_await run_.await(obstacle, deadline);
-      done = !left ? left.error() : left->empty() ? done : refusal("{}; repeat the command, or use undrain", *left);
+      CO_TRY(!left           ? left.error()
+             : left->empty() ? Result<void>()
+                             : refusal("{}; repeat the command, or use undrain", *left));
     }
-    if (done) {
-      done = co_await change_channels("reset-replica", "remove the source of");
-    }
-    co_return done;
+    co_return co_await change_channels("reset-replica", "remove the source of");
   }
 
   // A server that was not detached must be found as soon as it replicates again.
@@ -100,16 +98,12 @@ class ServerRetirement {
       co_return Result<void>();
     }
     if (answers()) {
-      const auto ended = co_await end_restart_guard(context_, key_);
-      if (!ended) {
-        co_return ended;
-      }
+      CO_TRY(co_await end_restart_guard(context_, key_));
     }
     context_.discovery.forget_for(key_, answers() ? stale_session_time : 0s);
     context_.keeper->notes().erase(key_);
     Command end = EndDowntime{key_};
-    const auto done = co_await run_.store(std::move(end));
-    co_return done;
+    co_return co_await run_.store(std::move(end));
   }
 
  private:
@@ -203,22 +197,18 @@ class ServerRetirement {
   }
 
   Done change_channels(const char* operation, const char* verb) {
-    auto done = Result<void>();
     const auto requests = on_each_channel(operation);
-    for (std::size_t at = 0; done && at < requests.size(); ++at) {
+    for (std::size_t at = 0; at < requests.size(); ++at) {
       const auto& channel = *requests[at].channel;
       auto step = format("{} {}{}", verb, key_, channel.empty() ? "" : format(" on channel '{}'", channel));
-      done = co_await run_.operate(std::move(step), requests[at]);
+      CO_TRY(co_await run_.operate(std::move(step), requests[at]));
     }
-    co_return done;
+    co_return Result<void>();
   }
 
   asio::awaitable<Result<std::string>> find_obstacle() {
     run_.view = context_.view();
-    const auto role = run_.find(key_) == nullptr ? refusal("{} has been forgotten", key_) : check_role();
-    if (!role) {
-      co_return role.error();
-    }
+    CO_TRY(run_.find(key_) == nullptr ? refusal("{} has been forgotten", key_) : check_role());
     const auto term = context_.keeper->find(master().key());
     co_return term && term->find(key_) != nullptr
         ? format("{} still counts {} as a semi-sync replica", term->writer, key_)
@@ -238,26 +228,23 @@ DrainRun::Done retire_servers(DrainRun& run) {
   for (const auto& key : run.report.servers) {
     servers.emplace_front(run, key);  // replicas before their sources
   }
-  auto done = Result<void>();
-  for (auto each = servers.begin(); done && each != servers.end(); ++each) {
-    done = co_await each->check();
+  for (auto each = servers.begin(); each != servers.end(); ++each) {
+    CO_TRY(co_await each->check());
   }
-  if (done && std::ranges::any_of(run.report.servers, [&](const auto& key) { return run.find(key) == nullptr; })) {
-    done = refusal("a server has been forgotten");
+  if (std::ranges::any_of(run.report.servers, [&](const auto& key) { return run.find(key) == nullptr; })) {
+    co_return refusal("a server has been forgotten");
   }
-  if (done) {
-    done = co_await drain_servers(run);
+  CO_TRY(co_await drain_servers(run));
+  if (!run.options.dry_run && run.request.before_detach) {
+    CO_TRY(co_await run.request.before_detach());
   }
-  if (done && !run.options.dry_run && run.request.before_detach) {
-    done = co_await run.request.before_detach();
+  for (auto each = servers.begin(); each != servers.end(); ++each) {
+    CO_TRY(co_await each->detach());
   }
-  for (auto each = servers.begin(); done && each != servers.end(); ++each) {
-    done = co_await each->detach();
+  for (auto each = servers.begin(); each != servers.end(); ++each) {
+    CO_TRY(co_await each->forget());
   }
-  for (auto each = servers.begin(); done && each != servers.end(); ++each) {
-    done = co_await each->forget();
-  }
-  co_return done;
+  co_return Result<void>();
 }
 
 }  // namespace topology::supervisor

@@ -2,6 +2,7 @@
 #include "supervisor/operations/takeover_record.hpp"
 
 #include "engine/operation_journal.hpp"
+#include "net/try.hpp"
 #include "supervisor/fence/fence_list.hpp"
 #include "supervisor/state/record_keeper.hpp"
 #include "topology/cluster_info.hpp"
@@ -90,13 +91,10 @@ TransactionSet handed_over_in(const std::string& operation_journal) {
 
 asio::awaitable<Result<std::vector<Command>>> commands_to_end_journal(OperationStore& store, std::string uid) {
   const auto question = [uid](StoreView& view) { return view.recoveries({.uid = uid}); };
-  auto found = co_await store.ask(question);
-  if (!found) {
-    co_return found.error();
-  }
+  CO_TRY_ASSIGN(auto found, co_await store.ask(question));
   std::vector<Command> commands;
-  if (!found->empty() && found->front().is_running()) {
-    auto& recovery = found->front();
+  if (!found.empty() && found.front().is_running()) {
+    auto& recovery = found.front();
     recovery.ended_at = stored_now();
     recovery.errors.emplace_back("the takeover was interrupted, and has been undone or abandoned");
     commands.emplace_back(UpdateRecovery{std::move(recovery)});
@@ -138,10 +136,7 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_hooks(HookMoment moment, const
   const auto master = is_reverted ? finding_.key : report.successor.value_or(finding_.key);
   hooks_.set_successor(master, report.is_promoted ? report.coordinates.to_string() : "");
   if (moment == HookMoment::pre_takeover_window) {
-    const auto released = co_await release(master);
-    if (!released) {
-      co_return released.error();
-    }
+    CO_TRY(co_await release(master));
   }
   if (moment == HookMoment::pre_takeover_window || moment == HookMoment::post_takeover_window) {
     window_ = moment == HookMoment::pre_takeover_window ? Window::open : Window::closed;
@@ -180,10 +175,7 @@ asio::awaitable<Result<void>> TakeoverRecord::release(InstanceKey candidate) {
   std::vector<Command> commands;
   commands.emplace_back(RecordRecoveryStep{
       settlement_remark(*fenced, Settlement::rejoined, format("{} replicates from its cluster again", candidate))});
-  const auto stored = co_await context_.store.apply(std::move(commands));
-  if (!stored) {
-    co_return stored.error();
-  }
+  CO_TRY(co_await context_.store.apply(std::move(commands)));
   context_.fence_list->remove(candidate);
   co_return Result<void>();
 }
@@ -250,14 +242,11 @@ asio::awaitable<Result<void>> TakeoverRecord::record(const operations::Report& r
   if (known && !known->empty() && !known->front().is_running()) {
     co_return Result<void>();  // before the operation was interrupted
   }
-  const auto epoch = co_await journal_.claim();
-  if (!epoch) {
-    co_return epoch.error();
-  }
+  CO_TRY_ASSIGN(const auto epoch, co_await journal_.claim());
   auto done = co_await journal_.record(evidence(report));
   auto result = as_recovery(finding_.key, report);
   result.uid = journal_.recovery().uid;
-  result.epoch = *epoch;
+  result.epoch = epoch;
   if (has_rejoined(finding_.key, report)) {
     journal_.add_last_step(settlement_remark({.key = finding_.key, .recovery_uid = result.uid}, Settlement::rejoined,
                                              format("{} replicates from its successor", finding_.key)));
@@ -288,8 +277,7 @@ asio::awaitable<Result<bool>> TakeoverRecord::run_failure_hooks(const operations
   if (report.is_promoted || report.end == operations::End::unfinished || !(has_asked_hooks_ || is_resumed)) {
     co_return false;
   }
-  auto ran = co_await run_hooks(HookMoment::post_unsuccessful_takeover, report);
-  co_return ran;
+  co_return co_await run_hooks(HookMoment::post_unsuccessful_takeover, report);
 }
 
 }  // namespace topology::supervisor

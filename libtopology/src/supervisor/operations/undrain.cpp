@@ -2,6 +2,7 @@
 // drain.
 #include <algorithm>
 
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/lost_downtime.hpp"
 #include "policy/members.hpp"
@@ -33,26 +34,23 @@ class ServerUndrain {
           "the downtime of {} has another reason, '{}'; use end-downtime, or rejoin if it is an old master", key_,
           downtime->reason);
     }
-    auto done = co_await await(&ServerUndrain::why_silent);
-    if (done && run_.view.note_on(key_).lost && !(before_ && before_->was_stopped)) {
-      done = co_await await_place();
+    CO_TRY(co_await await(&ServerUndrain::why_silent));
+    if (run_.view.note_on(key_).lost && !(before_ && before_->was_stopped)) {
+      CO_TRY(co_await await_place());
     }
-    if (done && is_replica()) {
-      done = co_await restore_replica();
+    if (is_replica()) {
+      CO_TRY(co_await restore_replica());
     }
-    if (done && before_ && before_->master_wait_count > 0) {
-      done = co_await restore_semi_sync();
+    if (before_ && before_->master_wait_count > 0) {
+      CO_TRY(co_await restore_semi_sync());
     }
-    if (!done || !before_ || !run_.begin(format("end the downtime of {}", key_))) {
-      co_return done;
+    if (!before_ || !run_.begin(format("end the downtime of {}", key_))) {
+      co_return Result<void>();
     }
     Command end = EndDowntime{key_};
-    done = co_await run_.store(std::move(end));
-    if (done) {
-      const std::function<void(MemberNote&)> clear = [](MemberNote& note) { note.drain.reset(); };
-      done = co_await run_.drains.context.keeper->amend(key_, clear);
-    }
-    co_return done;
+    CO_TRY(co_await run_.store(std::move(end)));
+    const std::function<void(MemberNote&)> clear = [](MemberNote& note) { note.drain.reset(); };
+    co_return co_await run_.drains.context.keeper->amend(key_, clear);
   }
 
  private:
@@ -122,43 +120,34 @@ class ServerUndrain {
   // The supervisor moves a lost replica only while its applier runs.
   Done await_place() {
     const auto* const channel = node().instance()->primary_channel();
-    auto done = Result<void>();
     if (before_ && !before_->was_stopped && channel != nullptr && !is_started(channel->sql_thread)) {
-      done = co_await operate("start replication on {}", "start-replica");
+      CO_TRY(co_await operate("start replication on {}", "start-replica"));
     }
-    if (done) {
-      done = co_await await(&ServerUndrain::why_lost);
-    }
-    co_return done;
+    co_return co_await await(&ServerUndrain::why_lost);
   }
 
   Done restore_replica() {
     const auto server = node().observation->instance;
     const auto& channel = *server->primary_channel();
     mark_.emplace(channel.source, run_.view.topology->node(*node().master).instance()->self_coordinates);
-    auto done = Result<void>();
     // A co-master may have taken over meanwhile.
     const bool is_master = node().is_co_master && run_.view.topology->node(*node().master).instance()->read_only;
     if (before_ && !before_->was_writable && !server->read_only && !is_master) {
-      done = co_await operate("make {} read-only", "set-read-only");
+      CO_TRY(co_await operate("make {} read-only", "set-read-only"));
     }
-    if (done && before_ && !channel.is_replicating()) {
+    if (before_ && !channel.is_replicating()) {
       if (before_->was_stopped) {
         run_.report.warnings.push_back(format("{} did not replicate before the drain, and is left so", key_));
-        co_return done;
+        co_return Result<void>();
       }
-      done = co_await operate("start replication on {}", "start-replica");
+      CO_TRY(co_await operate("start replication on {}", "start-replica"));
     }
-    if (done) {
-      done = co_await await(&ServerUndrain::why_behind);
+    CO_TRY(co_await await(&ServerUndrain::why_behind));
+    if (before_ && before_->was_semi_sync_replica && !server->semi_sync.replica_enabled) {
+      CO_TRY(co_await operate("make {} a semi-sync replica", "enable-semi-sync-replica"));
+      CO_TRY(co_await await(&ServerUndrain::why_behind));
     }
-    if (done && before_ && before_->was_semi_sync_replica && !server->semi_sync.replica_enabled) {
-      done = co_await operate("make {} a semi-sync replica", "enable-semi-sync-replica");
-      if (done) {
-        done = co_await await(&ServerUndrain::why_behind);
-      }
-    }
-    co_return done;
+    co_return Result<void>();
   }
 
   // Raises the wait count as far as the replicas in service allow. The repairs do the rest.

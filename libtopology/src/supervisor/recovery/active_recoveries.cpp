@@ -79,8 +79,7 @@ void ActiveRecoveries::reconfigure() {
 // ---- Earlier recoveries---------------------------------------------------------------------------------------------
 
 asio::awaitable<void> ActiveRecoveries::load_history() {
-  const bool knows_old_master = co_await context_.fence_list->load();
-  if (!knows_old_master) {
+  if (!co_await context_.fence_list->load()) {
     co_return;
   }
   const auto history = co_await context_.store.ask(read_unfinished_recoveries);
@@ -95,8 +94,7 @@ asio::awaitable<void> ActiveRecoveries::load_history() {
   };
   for (const auto& unfinished : *history) {
     if (is_outdated(unfinished)) {
-      const bool is_abandoned = co_await abandon(unfinished);
-      if (!is_abandoned) {
+      if (!co_await abandon(unfinished)) {
         co_return;
       }
     }

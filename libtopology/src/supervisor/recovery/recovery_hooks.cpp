@@ -158,12 +158,10 @@ asio::awaitable<Result<bool>> RecoveryHooks::run_detection_hooks(const RecoveryR
 
 asio::awaitable<Result<bool>> RecoveryHooks::run(Step step, const RecoveryReport& report) {
   if (step == Step::detection_hooks) {
-    const auto detected = co_await run_detection_hooks(report);
-    co_return detected;
+    co_return co_await run_detection_hooks(report);
   }
   if (step == Step::pre_hooks) {
-    const auto agreed = co_await run_list(HookMoment::pre_failover);
-    co_return agreed;
+    co_return co_await run_list(HookMoment::pre_failover);
   }
   if (options_.on_claim_ended) {
     options_.on_claim_ended(report);

@@ -53,8 +53,7 @@ asio::awaitable<void> predict_candidate_login(const FleetView& view, operations:
   operations::Operation operation(executor, operations::Request("", key), view.topology, std::move(options),
                                   operations::Ports());
   auto& candidate = operation.server(key);
-  const auto read = co_await candidate.read();
-  if (read) {
+  if (co_await candidate.read()) {
     co_await predict_login(operation, candidate, *seen->primary_channel(), candidate);
   }
 }
@@ -114,8 +113,7 @@ asio::awaitable<RecoveryPlan> recover_on_model(Context& context, Finding finding
   if (order.may_live && order.candidate) {
     co_await predict_candidate_login(view, context.policy.operations, *order.candidate, model);
   }
-  auto plan = co_await run_on_model(view, details, std::move(order), model);
-  co_return plan;
+  co_return co_await run_on_model(view, details, std::move(order), model);
 }
 
 }  // namespace topology::supervisor

@@ -81,8 +81,7 @@ class DetectorCheck final : public recovery::Witness {
   DetectorCheck(FailureDetector& detector, InstanceKey failed) : detector_(detector), failed_(std::move(failed)) {}
 
   asio::awaitable<Judgement> look(Clock::time_point deadline) override {
-    auto judgement = co_await detector_.investigate(failed_, deadline);
-    co_return judgement;
+    co_return co_await detector_.investigate(failed_, deadline);
   }
 
  private:
@@ -217,8 +216,7 @@ asio::awaitable<HookOutcome> run_after_probes(ProbeGroup probes, HookPort port, 
   if (moment <= HookMoment::pre_failover) {
     co_await probes.wait();
   }
-  auto outcome = co_await port.run(moment, std::move(values), std::move(show));
-  co_return outcome;
+  co_return co_await port.run(moment, std::move(values), std::move(show));
 }
 
 HookOptions with_probes(HookOptions terms, Context& context, const Finding& finding) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/try.hpp"
 #include "policy/deposed_master.hpp"
 #include "policy/step_remarks.hpp"
 #include "topology/detail/certificate_json.hpp"
@@ -82,14 +83,11 @@ asio::awaitable<Result<std::uint64_t>> StoredJournal::claim() {
   }
   commands.emplace_back(ClaimRecovery{options_.recovery, options_.blocks_since, options_.forced});
   const auto sent = std::chrono::steady_clock::now();
-  const auto answers = co_await store_.apply(std::move(commands));
-  if (!answers) {
-    co_return answers.error();
-  }
+  CO_TRY_ASSIGN(const auto answers, co_await store_.apply(std::move(commands)));
   lease_.confirm(sent);
-  is_news_ = !answers->front().existed;
+  is_news_ = !answers.front().existed;
 
-  const auto& claimed = answers->back();
+  const auto& claimed = answers.back();
   if (claimed.outcome == Outcome::refused) {
     co_return make_error(Errc::canceled,
                          "recovery " + std::to_string(claimed.id) +
@@ -102,7 +100,7 @@ asio::awaitable<Result<std::uint64_t>> StoredJournal::claim() {
     co_return make_error(Errc::timeout, "this node cannot read the recovery that it has claimed");
   }
   options_.recovery = std::move(found->front());
-  options_.recovery.detection_id = is_failure ? answers->front().id : 0;
+  options_.recovery.detection_id = is_failure ? answers.front().id : 0;
   co_return options_.recovery.epoch;
 }
 
@@ -122,11 +120,8 @@ asio::awaitable<Result<void>> StoredJournal::record(JournalEntry entry) {
   const auto begun = std::chrono::steady_clock::now();
   std::vector<Command> commands;
   commands.emplace_back(RecordRecoveryStep{std::move(step)});
-  const auto answers = co_await store_.apply(std::move(commands));
-  if (!answers) {
-    co_return answers.error();
-  }
-  if (answers->front().outcome != Outcome::done) {
+  CO_TRY_ASSIGN(const auto answers, co_await store_.apply(std::move(commands)));
+  if (answers.front().outcome != Outcome::done) {
     lease_.give_up();
     co_return make_error(Errc::canceled, "another node has taken this recovery over");
   }
@@ -191,11 +186,8 @@ asio::awaitable<Result<void>> StoredJournal::finish(const RecoveryReport& report
     acknowledgement.comment = options_.acknowledgement;
     commands.emplace_back(std::move(acknowledgement));
   }
-  const auto answers = co_await store_.apply(std::move(commands));
-  if (!answers) {
-    co_return answers.error();
-  }
-  if (answers->at(update).outcome != Outcome::done) {
+  CO_TRY_ASSIGN(const auto answers, co_await store_.apply(std::move(commands)));
+  if (answers.at(update).outcome != Outcome::done) {
     co_return make_error(Errc::canceled, "another node has taken this recovery over");
   }
   co_return Result<void>();

@@ -3,6 +3,7 @@
 
 #include "core/outside_channels.hpp"
 #include "core/stored_json.hpp"
+#include "net/try.hpp"
 #include "policy/outside_sources.hpp"
 #include "policy/site_pairs.hpp"
 #include "supervisor/state/lease.hpp"
@@ -192,9 +193,7 @@ SiteWatch::Pending<void> SiteWatch::pair(ClusterId cluster, std::string link, st
 
 SiteWatch::Pending<void> SiteWatch::unpair(ClusterId cluster) {
   const net::Tasks::Guest guest(context_.tasks);
-  if (const auto own = own_state(cluster); !own) {
-    co_return own.error();
-  }
+  CO_TRY(own_state(cluster));
   auto& record = context_.keeper->records()[cluster];
   if (record.pair && record.pair->change) {
     co_return refusal(Refusal::busy, "a change of site is running; promote either site first");

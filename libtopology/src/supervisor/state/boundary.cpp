@@ -1,5 +1,6 @@
 // Tells from the records which channels cross the boundary of a cluster, and stores the declarations of sources.
 #include "core/outside_channels.hpp"
+#include "net/try.hpp"
 #include "policy/guests.hpp"
 #include "policy/members.hpp"
 #include "policy/outside_sources.hpp"
@@ -108,16 +109,11 @@ RecordKeeper::Done RecordKeeper::declare(InstanceKey master, std::optional<Outsi
   const auto end = net::on_release([&] { declaring_.erase(master); });
   if (const auto seen = last_probe(master); source && seen && seen->is_replica()) {
     declaring_[master] = source->server;
-    const auto probed = co_await context_.discovery.refresh(master);
-    if (!probed) {
-      co_return probed.error();
-    }
+    CO_TRY(co_await context_.discovery.refresh(master));
   }
   if (const auto before = outside_source(master);
       !source && before && before->is_standby && context_.before_promotion) {
-    if (const auto prepared = co_await context_.before_promotion(); !prepared) {
-      co_return prepared;
-    }
+    CO_TRY(co_await context_.before_promotion());
   }
   const auto view = context_.view();
   const auto* const node = view.find(master);

@@ -8,6 +8,7 @@
 
 #include "core/message_text.hpp"
 #include "core/stored_json.hpp"
+#include "net/try.hpp"
 #include "supervisor/state/memory_store.hpp"
 #include "topology/supervisor/store.hpp"
 
@@ -116,9 +117,7 @@ Result<void> FileStore::persist(const std::vector<Command>& commands) {
 
 Result<std::unique_ptr<OperationStore>> open_file_store(const std::filesystem::path& file) {
   auto store = std::make_unique<FileStore>(file);
-  if (const auto opened = store->open(); !opened) {
-    return opened.error();
-  }
+  TRY(store->open());
   return std::unique_ptr<OperationStore>(std::move(store));
 }
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "net/try.hpp"
+
 namespace topology::supervisor {
 
 namespace asio = boost::asio;
@@ -20,9 +22,7 @@ std::unique_ptr<OperationStore> make_memory_store() {
 }
 
 asio::awaitable<Result<std::vector<Answer>>> MemoryStore::apply(std::vector<Command> commands) {
-  if (const auto kept = persist(commands); !kept) {
-    co_return kept.error();
-  }
+  CO_TRY(persist(commands));
   co_return perform(commands);
 }
 

@@ -6,6 +6,7 @@
 #include "core/pause.hpp"
 #include "core/server_start.hpp"
 #include "engine/operation.hpp"
+#include "net/try.hpp"
 #include "policy/absent_members.hpp"
 #include "policy/fleet_evidence.hpp"
 #include "policy/members.hpp"
@@ -104,8 +105,7 @@ RecordKeeper::Done RecordKeeper::save() {
     }
   }
   std::erase_if(changed, [this](const auto& each) { return writing_.contains(each.first); });
-  const auto saved = co_await write(std::move(changed));
-  co_return saved;
+  co_return co_await write(std::move(changed));
 }
 
 RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
@@ -117,8 +117,7 @@ RecordKeeper::Done RecordKeeper::save(ClusterId cluster) {
   if (const auto before = stored_.find(cluster); before == stored_.end() || before->second != records_[cluster]) {
     changed.emplace(cluster, records_[cluster]);
   }
-  const auto saved = co_await write(std::move(changed));
-  co_return saved;
+  co_return co_await write(std::move(changed));
 }
 
 Command RecordKeeper::save_command(const ClusterId& cluster) {
@@ -144,8 +143,7 @@ RecordKeeper::Done RecordKeeper::amend(InstanceKey server, std::function<void(Me
   change(note);
   auto cluster = note.cluster;
   file_notes();
-  const auto saved = co_await save(std::move(cluster));
-  co_return saved;
+  co_return co_await save(std::move(cluster));
 }
 
 // ---- The write terms ------------------------------------------------------------------------------------------------
@@ -279,9 +277,7 @@ RecordKeeper::Done RecordKeeper::change(InstanceKey member, recovery::TermEvent 
   if (open != nullptr && !is_reopening) {
     add_own_replicas(*open);
   }
-  if (auto changed = record.change_term(event); !changed) {
-    co_return changed;
-  }
+  CO_TRY(record.change_term(event));
   if (admit != nullptr) {
     admitted_at_[admit->replica.key] = operations::Clock::now();
   }

@@ -1,6 +1,7 @@
 // Stores how each member starts, and then persists or resets super_read_only.
 #include "supervisor/state/restart_guard.hpp"
 
+#include "net/try.hpp"
 #include "policy/restart_rules.hpp"
 #include "supervisor/state/lease.hpp"
 #include "supervisor/state/record_keeper.hpp"
@@ -20,18 +21,14 @@ asio::awaitable<Result<void>> persist_fence(Context& context, InstanceKey server
   const auto deadline = std::chrono::steady_clock::now() + context.policy.operations.statement_timeout;
   auto options = context.policy.operations.connect_options(server);
   options.expected_identity = identity_of(*seen);
-  const auto control = co_await mysql::ServerControl::connect(context.executor, std::move(options), deadline);
-  if (!control) {
-    co_return control.error();
-  }
-  (*control)->hold_lease([lease = std::make_shared<Lease>(context.store)] { return lease->may_act(); });
+  CO_TRY_ASSIGN(const auto control,
+                co_await mysql::ServerControl::connect(context.executor, std::move(options), deadline));
+  control->hold_lease([lease = std::make_shared<Lease>(context.store)] { return lease->may_act(); });
   mysql::Change change = fence;
-  const auto done = co_await (*control)->apply(std::move(change), deadline);
-  if (done) {
-    context.log.info({.instance = server.to_string()}, "{} {} with super_read_only", server,
-                     fence.enabled ? "now starts" : "no longer starts");
-  }
-  co_return done;
+  CO_TRY(co_await control->apply(std::move(change), deadline));
+  context.log.info({.instance = server.to_string()}, "{} {} with super_read_only", server,
+                   fence.enabled ? "now starts" : "no longer starts");
+  co_return Result<void>();
 }
 
 // Only what a rule needs is stored.
