@@ -19,6 +19,7 @@ void Operation::load(OperationJournal journal) {
   }
   journal_ = "loaded";
   has_changed_ = true;
+  has_committed_ = journal.has_committed;
 }
 
 // Coroutines that wait for one write share the next.
@@ -30,7 +31,9 @@ Done Operation::save() {
   if (!ports.save || is_left) {
     co_return Result<void>();
   }
-  OperationJournal journal{request, {}, takeover, peers_, journaled_term};
+  // The plan of a takeover says by itself what remains.
+  const bool has_committed = (has_committed_ || running_commits_ > 0) && !takeover && !report.is_promoted;
+  OperationJournal journal{request, {}, takeover, peers_, journaled_term, has_committed};
   for (const auto& [key, each] : servers_) {
     if (!each.journaled.pending.empty() || (takeover && !each.journaled.sessions.empty()) ||
         each.lock_session() != nullptr) {

@@ -357,6 +357,7 @@ Done Operation::commit(Server& server, Changes changes) {
   CO_TRY(co_await admit(server, changes));
   auto& pending = server.journaled.pending;
   auto undo = std::exchange(pending, changes);
+  ++running_commits_;
   auto done = co_await save();
   for (std::size_t at = 0; done && at < changes.size(); ++at) {
     done = co_await change(server, changes[at], Repetition::first, std::nullopt);
@@ -366,6 +367,7 @@ Done Operation::commit(Server& server, Changes changes) {
       has_committed_ = true;
     }
   }
+  --running_commits_;
   if (!done && !is_transient(done.error()) && !is_left) {
     pending = std::move(undo);
   } else if (!done) {

@@ -42,7 +42,7 @@ BOOST_DESCRIBE_STRUCT(TakeoverPlan, (),
                       (candidate, channel, tls, by_gtid, siblings, final_transactions, final_position, start_position,
                        events, wait_count, moves_scheduler, starts_old_master, keeps_ring, is_open, logged_transactions,
                        restores_semi_sync))
-BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers, term))
+BOOST_DESCRIBE_STRUCT(OperationJournal, (), (request, servers, takeover, peers, term, has_committed))
 
 std::string encode(const OperationJournal& journal) {
   return stored::to_text(journal);

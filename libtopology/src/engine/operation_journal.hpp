@@ -58,6 +58,7 @@ struct OperationJournal {
   std::optional<TakeoverPlan> takeover{};
   std::vector<JournaledPeer> peers{};
   std::optional<recovery::WriteTerm> term{};  // of a call without a Supervisor
+  bool has_committed = false;                 // a change remains even if the pending ones are made
 };
 
 // Passwords are left out.

@@ -332,6 +332,9 @@ asio::awaitable<Report> resume(std::string journal, std::shared_ptr<const Topolo
     done = co_await resume_takeover(operation, operation.server(operation.request.instance));
   }
   auto report = co_await operation.end(std::move(done));
+  if (report.end == End::partial && !report.is_promoted) {
+    report.message += "; its changes until then remain; check the cluster with status";
+  }
   co_return classified(std::move(report));
 }
 

@@ -3,7 +3,8 @@
 // A step is the moment before a statement that changes a database server, or after one that sets read_only. Steps are
 // counted while the file $STATEMENT_GATE exists. At the step whose number it contains, the statement is written to
 // $STATEMENT_GATE.reached, and the thread waits until the first file is removed. If text follows the number, only
-// steps with that text count.
+// steps with that text count. $STATEMENT_GATE_AFTER replaces the text "read_only"; if it is empty, a step follows
+// every change.
 #include <dlfcn.h>
 
 #include <algorithm>
@@ -20,7 +21,8 @@
 namespace {
 
 bool is_change(std::string_view statement) {
-  constexpr std::array words{"SET GLOBAL ", "SET PERSIST", "STOP ", "START ", "CHANGE ", "RESET ", "FLUSH ", "KILL "};
+  constexpr std::array words{"SET GLOBAL ", "SET PERSIST", "STOP ", "START ", "CHANGE ",
+                             "RESET ",      "FLUSH ",      "KILL ", "PURGE ", "gtid_next = "};
   return std::ranges::any_of(words, [&](const char* word) { return statement.find(word) != std::string_view::npos; });
 }
 
@@ -41,15 +43,16 @@ void step(const std::string& gate, const std::string& description) {
 
 void pass(const void* connection, const std::string& statement) {
   static const char* const gate = std::getenv("STATEMENT_GATE");
+  static const char* const after = std::getenv("STATEMENT_GATE_AFTER");
   static std::mutex mutex;
-  static std::map<const void*, std::string> switched;  // connections whose last statement has set read_only
+  static std::map<const void*, std::string> switched;  // connections whose last statement is followed by a step
   const std::lock_guard lock(mutex);
   if (const auto last = switched.extract(connection)) {
     step(gate, "after " + last.mapped());
   }
   if (gate != nullptr && is_change(statement)) {
     step(gate, "before " + statement);
-    if (statement.find("read_only") != std::string::npos) {
+    if (statement.contains(after != nullptr ? after : "read_only")) {
       switched[connection] = statement;
     }
   }
