@@ -1,14 +1,11 @@
-// The remark's record is a JSON object.
 #include "policy/recovery_order.hpp"
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
-#include <boost/json/value.hpp>
 #include <string_view>
 #include <utility>
 
 #include "core/message_text.hpp"
-#include "net/json.hpp"
+#include "core/stored_json.hpp"
 #include "topology/detail/shell_command.hpp"
 
 namespace topology::supervisor {
@@ -16,18 +13,23 @@ namespace {
 
 constexpr std::string_view order_step = "request";
 
+struct OrderRecord {
+  std::string command;
+  std::string candidate;
+  bool may_live = false;
+  bool without_hooks = false;
+  bool accept_data_loss = false;
+  bool force = false;
+  std::vector<std::string> allow;
+};
+BOOST_DESCRIBE_STRUCT(OrderRecord, (), (command, candidate, may_live, without_hooks, accept_data_loss, force, allow))
+
 }  // namespace
 
 RecoveryStep order_remark(const Recovery& recovery, const RecoveryOrder& order) {
   const auto candidate = order.candidate ? order.candidate->to_string() : std::string();
-  boost::json::object record;
-  record["command"] = order.command;
-  record["candidate"] = candidate;
-  record["may_live"] = order.may_live;
-  record["without_hooks"] = order.without_hooks;
-  record["accept_data_loss"] = order.accept_data_loss;
-  record["force"] = order.force;
-  record["allow"] = boost::json::array(order.allow.begin(), order.allow.end());
+  const OrderRecord record{order.command,          candidate,   order.may_live, order.without_hooks,
+                           order.accept_data_loss, order.force, order.allow};
   return {.recovery_uid = recovery.uid,
           .at = recovery.started_at,
           .name = std::string(order_step),
@@ -35,32 +37,23 @@ RecoveryStep order_remark(const Recovery& recovery, const RecoveryOrder& order) 
           .message = order.command + (candidate.empty() ? "" : shell_command(" -d {}", candidate)) +
                      (order.accept_data_loss ? " --accept-data-loss" : "") + (order.force ? " --force" : "") +
                      (order.allow.empty() ? "" : shell_command(" --allow {}", join(order.allow, ","))),
-          .record = boost::json::serialize(record)};
+          .record = stored::to_text(record)};
 }
 
 RecoveryOrder read_order(const std::vector<RecoveryStep>& steps) {
   const auto step = std::ranges::find(steps, order_step, &RecoveryStep::name);
-  auto value = step == steps.end() ? boost::json::value() : net::parse_json_or_null(step->record);
-  if (!value.is_object()) {
+  auto record = stored::from_text<OrderRecord>(step == steps.end() ? "" : step->record);
+  if (!record) {
     return {};
   }
-  auto& record = value.get_object();
-  const auto text = [&](const char* name) {
-    return record[name].is_string() ? std::string(record[name].get_string()) : std::string();
-  };
-  const auto flag = [&](const char* name) { return record[name].is_bool() && record[name].get_bool(); };
-  const auto candidate = parse_instance_key(text("candidate"));
-  std::vector<std::string> allow;
-  for (const auto& name : record["allow"].is_array() ? record["allow"].get_array() : boost::json::array()) {
-    allow.emplace_back(name.is_string() ? name.get_string().c_str() : "");
-  }
-  return {.command = text("command"),
+  const auto candidate = parse_instance_key(record->candidate);
+  return {.command = std::move(record->command),
           .candidate = candidate ? std::optional(*candidate) : std::nullopt,
-          .may_live = flag("may_live"),
-          .without_hooks = flag("without_hooks"),
-          .accept_data_loss = flag("accept_data_loss"),
-          .force = flag("force"),
-          .allow = std::move(allow)};
+          .may_live = record->may_live,
+          .without_hooks = record->without_hooks,
+          .accept_data_loss = record->accept_data_loss,
+          .force = record->force,
+          .allow = std::move(record->allow)};
 }
 
 }  // namespace topology::supervisor
