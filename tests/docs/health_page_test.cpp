@@ -7,16 +7,15 @@
 
 #include "api/group_finding_codes.hpp"
 #include "catch.hpp"
-#include "core/readiness_words.hpp"
 #include "generated_page.hpp"
 #include "health/problem_codes.hpp"
 #include "topology/analysis_codes.hpp"
 
 namespace {
 
-using orchestrator::api::ProblemCode;
+using orchestrator::api::ProblemText;
 
-std::string table_of(std::string_view heading, const std::vector<ProblemCode>& codes) {
+std::string table_of(std::string_view heading, const std::vector<ProblemText>& codes) {
   auto table = fmt::format("| {} | Meaning | Remedy |\n|---|---|---|\n", heading);
   for (const auto& code : codes) {
     table += fmt::format("| `{}` | {} | {} |\n", code.name, code.meaning, code.remedy);
@@ -24,21 +23,17 @@ std::string table_of(std::string_view heading, const std::vector<ProblemCode>& c
   return table;
 }
 
-std::vector<ProblemCode> cluster_problems() {
+std::vector<ProblemText> cluster_problems() {
   const auto& own = orchestrator::api::problem_code::all;
-  std::vector<ProblemCode> codes(own.begin(), own.end());
-  for (int kind = 0;; ++kind) {
-    const auto words = words_of(static_cast<topology::supervisor::ReadinessPoint::Kind>(kind));
-    if (words.name.empty()) break;
-    codes.push_back({words.name, words.meaning, words.remedy});
-  }
-  std::ranges::sort(codes, {}, &ProblemCode::name);
+  std::vector<ProblemText> codes(own.begin(), own.end());
+  for (const auto& row : topology::supervisor::problem_table()) codes.push_back(row.text);
+  std::ranges::sort(codes, {}, &ProblemText::name);
   return codes;
 }
 
 template <class Enum>
-std::vector<ProblemCode> codes_of() {
-  std::vector<ProblemCode> codes;
+std::vector<ProblemText> codes_of() {
+  std::vector<ProblemText> codes;
   for (const auto name : topology::enum_names<Enum>) {
     codes.push_back(orchestrator::api::problem_code_of(topology::parse_enum<Enum>(name).value()));
   }

@@ -6,7 +6,7 @@
 
 namespace orchestrator::api {
 
-[[nodiscard]] inline ProblemCode problem_code_of(GroupFinding::Kind kind) {
+[[nodiscard]] inline ProblemText problem_code_of(GroupFinding::Kind kind) {
   using Kind = GroupFinding::Kind;
   const auto name = to_string(kind);
   switch (kind) {

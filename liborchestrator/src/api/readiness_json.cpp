@@ -1,6 +1,7 @@
 // Converts the verdicts to the types that Control returns, which wire/types.hpp describes.
 #include "api/readiness_json.hpp"
 
+#include "topology/detail/problem_table.hpp"
 #include "wire/write.hpp"
 
 namespace orchestrator::api {
@@ -47,7 +48,7 @@ ReadinessSummary::Point published(const ReadinessPoint& point) {
           .instance = key_if_any(point.instance),
           .problem = point.problem,
           .remedy = point.remedy,
-          .is_intended = is_intended(point.kind),
+          .is_intended = problem_row(point.kind).is_intended(),
           .action = point.action,
           .hold = published(point.hold)};
 }

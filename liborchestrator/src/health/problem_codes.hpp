@@ -4,40 +4,36 @@
 #include <array>
 #include <string_view>
 
+#include "topology/detail/problem_table.hpp"
 #include "topology/supervisor/members.hpp"
 
 namespace orchestrator::api {
 
-// A row of docs/reference/health.md, in Markdown. The message of an actual problem is more specific.
-struct ProblemCode {
-  std::string_view name{};
-  std::string_view meaning{};
-  std::string_view remedy{};
-};
+using topology::supervisor::ProblemText;
 
 namespace problem_code {
 
-inline constexpr ProblemCode read_only_master{
+inline constexpr ProblemText read_only_master{
     "read-only-master", "The master is read-only.",
     "`set-writeable`; see [A read-only master](old-masters.md#a-read-only-master)."};
-inline constexpr ProblemCode former_master{"former-master", "An old master is writable.",
+inline constexpr ProblemText former_master{"former-master", "An old master is writable.",
                                            "`set-read-only`; see [Two masters](../how-to/outage.md#two-masters)."};
-inline constexpr ProblemCode endpoint_wrong{
+inline constexpr ProblemText endpoint_wrong{
     "endpoint-wrong", "A publishing target does not point only to the master, or its command fails.",
     "`kv-status` shows the error."};
-inline constexpr ProblemCode endpoint_unknown{"endpoint-unknown", "A publishing target cannot be read.",
+inline constexpr ProblemText endpoint_unknown{"endpoint-unknown", "A publishing target cannot be read.",
                                               "`kv-status` shows the error."};
-inline constexpr ProblemCode protection_lost{"protection-lost",
+inline constexpr ProblemText protection_lost{"protection-lost",
                                              "The cluster [can no longer fail over](#lost-protection).",
                                              "Correct the named cause, or `ack-lost-protection`."};
-inline constexpr ProblemCode semi_sync_degraded{"semi-sync-degraded", "Too few replicas acknowledge commits.",
+inline constexpr ProblemText semi_sync_degraded{"semi-sync-degraded", "Too few replicas acknowledge commits.",
                                                 "Start the semi-sync replicas, or `enable-semi-sync-replica`."};
-inline constexpr ProblemCode instance{"instance", "A [member](#members) has a fault.",
+inline constexpr ProblemText instance{"instance", "A [member](#members) has a fault.",
                                       "The remedy depends on its state."};
-inline constexpr ProblemCode drained{"drained", "A member is drained.", "`undrain`"};
-inline constexpr ProblemCode not_probed{"not-probed", "The leader has not probed the master yet.",
+inline constexpr ProblemText drained{"drained", "A member is drained.", "`undrain`"};
+inline constexpr ProblemText not_probed{"not-probed", "The leader has not probed the master yet.",
                                         "Wait a few seconds."};
-inline constexpr ProblemCode guest{"guest", "The servers are [guests](../how-to/sources.md#guests) of another cluster.",
+inline constexpr ProblemText guest{"guest", "The servers are [guests](../how-to/sources.md#guests) of another cluster.",
                                    "None. Their own group reports their health."};
 
 inline constexpr std::array all{read_only_master,   former_master, endpoint_wrong, endpoint_unknown, protection_lost,
@@ -45,7 +41,7 @@ inline constexpr std::array all{read_only_master,   former_master, endpoint_wron
 
 }  // namespace problem_code
 
-[[nodiscard]] constexpr ProblemCode problem_code_of(topology::supervisor::MemberStatus::State state) {
+[[nodiscard]] constexpr ProblemText problem_code_of(topology::supervisor::MemberStatus::State state) {
   using State = topology::supervisor::MemberStatus::State;
   const auto name = to_string(state);
   switch (state) {

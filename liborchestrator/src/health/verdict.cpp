@@ -50,23 +50,14 @@ class HealthAssessment {
     return {topology::client_command(command, cluster_.alias)};
   }
   static bool prevents(const Point& point) { return point.severity == Point::Severity::prevents; }
-  // The other points that weaken one are advice about settings, or are reported with their members.
-  static bool spoils_failover(const Point& point) {
-    using enum Point::Kind;
-    constexpr std::array kinds{missing_grants, binary_log, no_gtid,     cannot_follow, login_refused, hook,
-                               single_failure, rescue,     option_file, excluded,      admission};
-    return point.severity == Point::Severity::weakens && std::ranges::count(kinds, point.kind) > 0;
-  }
+  static bool weakens(const Point& point) { return point.severity == Point::Severity::weakens; }
   [[nodiscard]] bool has_drained_member() const {
     return std::ranges::any_of(verdict_.readiness.members, [](const Member& each) {
       return each.state == Member::State::drained && each.problem.empty();
     });
   }
   static bool suspends(const Point& point) {
-    return point.kind == Point::Kind::downtime || point.kind == Point::Kind::global_switch ||
-           point.kind == Point::Kind::observe_only || point.kind == Point::Kind::recent_recovery ||
-           point.kind == Point::Kind::durability || point.kind == Point::Kind::unconfirmed ||
-           (point.kind == Point::Kind::outside_source && prevents(point));
+    return problem_row(point.kind).suspends() && (point.kind != Point::Kind::outside_source || prevents(point));
   }
   [[nodiscard]] bool has(Point::Kind kind) const { return find_point(verdict_, kind) != nullptr; }
   // It takes writes, or is a standby whose master answers.
@@ -142,7 +133,7 @@ class HealthAssessment {
 
   [[nodiscard]] HealthVerdict::FailoverState failover_state() const {
     using State = HealthVerdict::FailoverState;
-    const auto is_fault = [](const Point& point) { return prevents(point) && !is_intended(point.kind); };
+    const auto is_fault = [](const Point& point) { return prevents(point) && !problem_row(point.kind).is_intended(); };
     if (verdict_.protection == Protection::lost) return State::not_ready;
     if (verdict_.readiness.is_ready()) return State::ready;
     if (has(Point::Kind::recent_recovery)) return State::recovered;
@@ -165,41 +156,21 @@ class HealthAssessment {
           (point.kind == Point::Kind::outside_source && is_listed(point))) {
         continue;
       }
-      if (point.kind == Point::Kind::unknown_input || point.kind == Point::Kind::unstable_filter ||
-          point.kind == Point::Kind::accounts || point.kind == Point::Kind::durability_setting) {
-        add(Aspect::settings, Level::warning, point);
-      } else if ((point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) ||
-                 ((point.kind == Point::Kind::only_copy || point.kind == Point::Kind::outside_source ||
-                   point.kind == Point::Kind::lost_host) &&
-                  verdict_.readiness.cluster.has_automated_master_recovery)) {
+      using When = topology::supervisor::ProblemRow::When;
+      const auto [when, aspect, level] = problem_row(point.kind).listing;
+      const bool is_recovered = verdict_.readiness.cluster.has_automated_master_recovery;
+      if (point.kind == Point::Kind::login_refused && !prevents(point) && point.instance != master_.key()) {
         add(Aspect::failover, Level::warning, point);
       } else if (point.kind == Point::Kind::read_only && point.instance == master_.key() && is_writable(master_) &&
-                 verdict_.readiness.cluster.has_automated_master_recovery) {
+                 is_recovered) {
         // A server does not see a line that was added for setup until its next start.
-        const bool is_certain =
-            point.severity == Point::Severity::weakens && !rules_of(verdict_.readiness.durability).manages_semi_sync;
+        const bool is_certain = weakens(point) && !rules_of(verdict_.readiness.durability).manages_semi_sync;
         add(Aspect::settings, is_certain ? Level::warning : Level::notice, point);
-      } else if (point.kind == Point::Kind::other_site) {
-        if (!is_listed(point)) {
-          add(Aspect::fencing, Level::critical, point);
-        }
-      } else if (point.kind == Point::Kind::site_pair) {
-        add(Aspect::fencing, Level::warning, point);
-      } else if (point.kind == Point::Kind::data_in_doubt) {
-        add(Aspect::durability, Level::warning, point);
-      } else if (point.kind == Point::Kind::undeclared) {
-        add(Aspect::durability, Level::notice, point);
-      } else if (point.kind == Point::Kind::password_expiry || point.kind == Point::Kind::certificate_expiry) {
-        add(Aspect::settings, point.severity == Point::Severity::unknown ? Level::notice : Level::warning, point);
-      } else if (point.kind == Point::Kind::source_channel || point.kind == Point::Kind::stream ||
-                 point.kind == Point::Kind::source_broken) {
-        add(Aspect::replication, point.kind == Point::Kind::source_broken ? Level::critical : Level::warning, point);
-      } else if (point.kind == Point::Kind::semi_sync_lowered || point.kind == Point::Kind::events) {
-        add(point.kind == Point::Kind::events ? Aspect::replication : Aspect::durability, Level::warning, point);
-      } else if ((spoils_failover(point) && verdict_.readiness.cluster.has_automated_master_recovery) ||
-                 point.kind == Point::Kind::filter || point.kind == Point::Kind::no_replica ||
-                 point.kind == Point::Kind::observe_only || point.kind == Point::Kind::reopened) {
-        add(Aspect::failover, Level::notice, point);
+      } else if (when == When::if_known) {
+        add(aspect, point.severity == Point::Severity::unknown ? Level::notice : level, point);
+      } else if (when == When::always || (when == When::once && !is_listed(point)) ||
+                 (is_recovered && (when == When::if_recovered || (when == When::if_it_weakens && weakens(point))))) {
+        add(aspect, level, point);
       } else if (prevents(point) && !is_listed(point)) {
         add(Aspect::failover, is_urgent && !suspends(point) ? Level::critical : Level::warning, point);
       }

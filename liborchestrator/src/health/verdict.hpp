@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "topology/analysis.hpp"
+#include "topology/detail/problem_table.hpp"
 #include "topology/enum_names.hpp"
 #include "topology/supervisor/readiness.hpp"
 #include "views/store_status.hpp"
@@ -23,9 +24,7 @@ enum class Protection {
 BOOST_DESCRIBE_ENUM(Protection, none, active, suspended, lost, acknowledged)
 
 struct HealthProblem {
-  enum class Aspect { writes, fencing, endpoints, protection, failover, replication, durability, settings, switchover };
-  BOOST_DESCRIBE_NESTED_ENUM(Aspect, writes, fencing, endpoints, protection, failover, replication, durability,
-                             settings, switchover)
+  using Aspect = topology::supervisor::Aspect;
   Aspect aspect = Aspect::writes;
   topology::Severity severity = topology::Severity::warning;
   std::string code{};                // an analysis code, the kind of a readiness point, or a word like those

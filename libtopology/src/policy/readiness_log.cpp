@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/message_text.hpp"
+#include "topology/detail/problem_table.hpp"
 
 namespace topology::supervisor {
 namespace {
@@ -26,7 +27,8 @@ std::vector<std::string> ReadinessLog::lines_about(const std::vector<ClusterRead
   std::set<Known> now;
   for (const auto& cluster : clusters) {
     for (const auto& point : cluster.points) {
-      if (point.severity == Severity::unknown || point.severity == Severity::note || is_intended(point.kind)) {
+      if (point.severity == Severity::unknown || point.severity == Severity::note ||
+          problem_row(point.kind).is_intended()) {
         continue;
       }
       Known key{cluster.cluster.id, point.instance, point.kind};

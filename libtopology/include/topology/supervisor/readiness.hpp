@@ -156,6 +156,8 @@ struct ReadinessPoint {
     lost_host,            // a crashed master would be replaced, but not one whose host is lost
     site_pair,            // the cluster's standby is not paired with it, or the other site's group does not answer
   };
+  static constexpr Kind last_kind = Kind::site_pair;
+
   Severity severity = Severity::weakens;
   Kind kind = Kind::excluded;
   InstanceKey instance{};                  // default-made when it concerns the whole cluster
@@ -174,9 +176,6 @@ struct ReadinessPoint {
 
 // "global-switch", "filter" …
 [[nodiscard]] std::string_view to_string(ReadinessPoint::Kind kind) noexcept;
-
-// People have decided so, or the cluster is meant to be what it is: no fault of a setting.
-[[nodiscard]] bool is_intended(ReadinessPoint::Kind kind) noexcept;
 
 // Something that orchestrator does in a cluster without being asked.
 struct PlannedAction {

@@ -1,0 +1,318 @@
+#include "topology/detail/problem_table.hpp"
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+#include <utility>
+
+namespace topology::supervisor {
+namespace {
+
+consteval auto make_problem_rows() {
+  using Kind = ReadinessPoint::Kind;
+  using When = ProblemRow::When;
+  using Effect = ProblemRow::Effect;
+  using Level = topology::Severity;
+  return std::to_array<ProblemRow>({
+      {Kind::global_switch,
+       {"global-switch", "Recoveries are disabled for all clusters.", "`enable-global-recoveries`"},
+       {},
+       Effect::intended_suspension},
+      {Kind::filter,
+       {"filter", "The cluster is not protected, or `RecoveryIgnoreHostnameFilters` matches its master.",
+        "`protect`, or correct the filter."},
+       {When::always, Aspect::failover, Level::notice},
+       Effect::intended},
+      {Kind::downtime,
+       {"downtime", "The cluster is paused, its master is downtimed or in maintenance, or all replicas are downtimed.",
+        "`resume`, `end-downtime` or `end-maintenance`"},
+       {},
+       Effect::intended_suspension},
+      {Kind::recent_recovery,
+       {"recent-recovery", "A recent recovery [blocks the next one](failover.md#how-often).",
+        "Review it, then `ack-cluster-recoveries`."},
+       {},
+       Effect::suspension},
+      {Kind::no_replica,
+       {"no-replica", "The master has no replica.", "Attach or discover one."},
+       {When::always, Aspect::failover, Level::notice},
+       Effect::intended},
+      {Kind::no_candidate,
+       {"no-candidate", "No replica [can be promoted](failover.md#which-replica-is-promoted).",
+        "Correct the problems of the replicas."}},
+      {Kind::excluded,
+       {"excluded", "A replica cannot be promoted, or the failover would be refused.", "`explain` gives the reason."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::missing_grants,
+       {"missing-grants", "The topology account lacks a privilege.", "Run the printed `GRANT`."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::binary_log,
+       {"binary-log", "`log_bin` or `log_replica_updates` is off.", "Enable it, and restart the server."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::no_gtid,
+       {"no-gtid", "A replica uses neither GTIDs nor Pseudo-GTID, so it might not follow a new master.",
+        "`enable-gtid`"},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::read_only,
+       {"read-only", "The server would be writable after a restart.",
+        "Add `read_only=ON` to the option file, and remove a persisted `OFF`."}},
+      {Kind::relay_log_recovery,
+       {"relay-log-recovery", "A MySQL semi-sync replica would discard acknowledged transactions at a restart.",
+        "Set `relay_log_recovery=OFF` and `sync_relay_log=1`."}},
+      {Kind::semi_sync_replicas,
+       {"semi-sync-replicas",
+        "The master has too few or too many semi-sync replicas, or a delayed, filtered or disconnected one.",
+        "`enable-semi-sync-replica` or `disable-semi-sync-replica`; see also [Repairs](repairs.md)."}},
+      {Kind::semi_sync_timeout,
+       {"semi-sync-timeout", "The semi-sync timeout is shorter than a failover.", "Raise it to 10 seconds or more."}},
+      {Kind::semi_sync_wait_no_replica,
+       {"semi-sync-wait-no-replica", "The master stops waiting when its replicas disconnect.",
+        "Turn `rpl_semi_sync_source_wait_no_replica` on."}},
+      {Kind::semi_sync_wait_point,
+       {"semi-sync-wait-point", "Clients can read transactions that no replica has.",
+        "Set the wait point to `AFTER_SYNC`."}},
+      {Kind::unreachable,
+       {"unreachable", "A server or its settings cannot be read.", "Start the server, or `forget` it."}},
+      {Kind::cannot_follow,
+       {"cannot-follow", "A replica could not replicate from the successor.",
+        "Correct the named version, format or `server_id`."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::outside_source,
+       {"outside-source", "The master has an undeclared source outside the cluster, which a failover would drop.",
+        "[`set-source`](../how-to/sources.md)"},
+       {When::if_recovered, Aspect::failover, Level::warning},
+       Effect::intended_suspension},
+      {Kind::sync_binlog,
+       {"sync-binlog", "The master can lose logged commits in a power failure.", "Set `sync_binlog=1`."}},
+      {Kind::optional_grants,
+       {"optional-grants", "[Optional privileges](security.md#optional-privileges) would improve a failover.",
+        "Run the printed `GRANT`."}},
+      {Kind::state_on_master,
+       {"state-on-master", "orchestrator's state is stored on this master.",
+        "Use SQLite, or a server outside the cluster."}},
+      {Kind::old_master, {"old-master", "This master has already been replaced.", "`rejoin` or `forget`"}},
+      {Kind::store, {"store", "A new master could not be published.", "Repair the target that `kv-status` names."}},
+      {Kind::hook,
+       {"hook", "A hook command cannot be executed.", "`orchestrator check-config` names it."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::semi_sync_lowered,
+       {"semi-sync-lowered", "A recovery or restart has lowered the semi-sync settings.",
+        "Start the replicas; the settings are [restored](repairs.md#semi-sync)."},
+       {When::always, Aspect::durability, Level::warning}},
+      {Kind::events,
+       {"events", "Scheduled events run on a replica, or not on the new master.",
+        "`repair` the master; disable them on a replica."},
+       {When::always, Aspect::replication, Level::warning}},
+      {Kind::writable_replica, {"writable-replica", "A replica has `read_only` off.", "`set-read-only`"}},
+      {Kind::receiver_gave_up,
+       {"receiver-gave-up",
+        "A receiver has stopped retrying, or an interrupted operation has left replication stopped.",
+        "`start-replica`"}},
+      {Kind::replication_timers,
+       {"replication-timers",
+        "The heartbeat period is not below `replica_net_timeout`, or that timeout would delay a failover.",
+        "Set the printed values."}},
+      {Kind::crash_safety,
+       {"crash-safety", "A crash could lose commits or the replication position.",
+        "Set `innodb_flush_log_at_trx_commit=1`, or `relay_log_info_repository=TABLE`."}},
+      {Kind::not_receiving,
+       {"not-receiving",
+        "A replica receives nothing from its source. If no replica receives, none can confirm a failure.",
+        "Correct the error, then `start-replica`."}},
+      {Kind::login_refused,
+       {"login-refused", "A server [accepts no new login](limits.md#replicas-that-accept-no-login).",
+        "Check the account, the connection limits and the firewall."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::galera,
+       {"galera", "The master is a Galera node, so no replica is promoted.",
+        "If it fails, `relocate` its replicas below another node."}},
+      {Kind::errant,
+       {"errant", "A replica has errant transactions, so its [data is in doubt](data-in-doubt.md).",
+        "Compare the data, then `rebuild` or `accept-data`."}},
+      {Kind::replication_account,
+       {"replication-account",
+        "The master has no [account](old-masters.md#the-replication-account) with which to follow its successor.",
+        "Set `ReplicationUser` and `ReplicationPassword`."}},
+      {Kind::takeover, {"takeover", "A switchover would be refused.", "`switchover --dry-run` gives the reason."}},
+      {Kind::unknown_input,
+       {"unknown-input", "A data center, region, lag or replication filter that a safety check needs is unknown.",
+        "Correct the named query, pattern or privilege."},
+       {When::always, Aspect::settings, Level::warning}},
+      {Kind::unstable_filter,
+       {"unstable-filter", "A cluster filter would not match after a failover.", "Match the cluster by its alias."},
+       {When::always, Aspect::settings, Level::warning}},
+      {Kind::locked,
+       {"locked",
+        "A lock [blocks the master's writers](#blocked-clients) or a candidate's applier, or a candidate has "
+        "`offline_mode` or `transaction_read_only` on.",
+        "End the session that holds the lock, or reset the variable."}},
+      {Kind::store_settings,
+       {"store-settings", "A publishing target has unsafe settings.", "Change the named setting."}},
+      {Kind::stopped_applier, {"stopped-applier", "The best candidate's applier is stopped.", "`start-replica`"}},
+      {Kind::durability,
+       {"durability", "Under `wait`, a failover [would have to wait](failover.md#durability).",
+        "Bring back the named replica, or restore semi-sync."},
+       {},
+       Effect::intended_suspension},
+      {Kind::single_failure,
+       {"single-failure", "Under `wait`, losing one replica or data center would make commits or the failover wait.",
+        "Keep one more semi-sync replica than the wait count, each at its own site."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::lost_history,
+       {"lost-history",
+        "A [read-only master](old-masters.md#a-read-only-master) lacks transactions that it had, or that another "
+        "member has.",
+        "Compare the servers; usually `force-master-failover`."}},
+      {Kind::only_copy,
+       {"only-copy",
+        "The last transaction could exist only on a replica that is delayed, filtered or has no binary log.",
+        "Use semi-sync with the other replicas only."},
+       {When::if_recovered, Aspect::failover, Level::warning}},
+      {Kind::rescue,
+       {"rescue", "The result of the latest [rehearsal of a rescue](../how-to/rescue.md#rehearse).",
+        "Correct any error, then `rehearse-rescue`."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::accounts,
+       {"accounts", "The servers match different entries of `Servers`, or accept only the previous password.",
+        "Use one entry, or finish the password change."},
+       {When::always, Aspect::settings, Level::warning}},
+      {Kind::durability_setting,
+       {"durability-setting", "Under `wait`, a server setting can lose acknowledged commits in a crash.",
+        "Set `sync_binlog` and `innodb_flush_log_at_trx_commit` to 1, or remove the named option."},
+       {When::always, Aspect::settings, Level::warning}},
+      {Kind::option_file,
+       {"option-file",
+        "Under `wait`, a server starts with the semi-sync replica role. This is not detected after `SET GLOBAL`, "
+        "or on MySQL 5.7.",
+        "Remove the role from the option file."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::lock_wait,
+       {"lock-wait", "The master's writers wait for a table or row lock. `status` shows this as `locked`.",
+        "End the transaction that holds the lock."}},
+      {Kind::connection_limit,
+       {"connection-limit", "The master has reached `max_connections`, but still commits.",
+        "End idle sessions, or raise the limit."}},
+      {Kind::connections_refused,
+       {"connections-refused", "The master is in offline mode, or is full and commits nothing.",
+        "Turn `offline_mode` off, end sessions, or raise `max_connections`."}},
+      {Kind::password_expiry,
+       {"password-expiry", "The topology account's password [expires soon](#expiry).",
+        "Change it, or set `PASSWORD EXPIRE NEVER`."},
+       {When::if_known, Aspect::settings, Level::warning}},
+      {Kind::certificate_expiry,
+       {"certificate-expiry", "A server's certificate [expires soon](#expiry).", "Renew and reload it."},
+       {When::if_known, Aspect::settings, Level::warning}},
+      {Kind::binary_log_size,
+       {"binary-log-size", "`max_binlog_size` is above 128 MB, so replicas are slow to connect to a new master.",
+        "Set it to 100 MB."}},
+      {Kind::quorum,
+       {"quorum", "The leader or most voters have a full disk, so no recovery could be recorded.",
+        "Free space in `RaftDataDir`."}},
+      {Kind::rewind,
+       {"rewind", "The binary log settings rule out a [rewind](rewind.md).",
+        "Set `binlog_format=ROW` and `binlog_row_image=FULL`."}},
+      {Kind::destroyed_gtids,
+       {"destroyed-gtids",
+        "The successor would [issue GTIDs again](rewind.md#destroyed-gtids) that an unexamined member may have.",
+        "Start, `rebuild` or `forget` that member."}},
+      {Kind::source_channel,
+       {"source-channel",
+        "The channel from an [outside source](../how-to/sources.md) is missing, stopped or on the wrong member.",
+        "Check the source and its account, or `remove-source`."},
+       {When::always, Aspect::replication, Level::warning}},
+      {Kind::source_broken,
+       {"source-broken", "The channel from an outside source cannot continue, or a standby's master is writable.",
+        "Correct the error; on a standby, `set-read-only` or `promote`."},
+       {When::always, Aspect::replication, Level::critical}},
+      {Kind::standby,
+       {"standby", "The master is read-only, and replicates from outside the cluster.",
+        "If that is intended and not declared, `set-source --standby`."}},
+      {Kind::observe_only,
+       {"observe-only", "`ObserveOnly` is set, so nothing is recovered.", "Remove the key to end the trial."},
+       {When::always, Aspect::failover, Level::notice},
+       Effect::intended_suspension},
+      {Kind::stream,
+       {"stream",
+        "No replica qualifies as the [stream replica](publishing.md#the-stream-replica), or the readers have not "
+        "moved to it.",
+        "Bring back or add a semi-sync replica."},
+       {When::always, Aspect::replication, Level::warning}},
+      {Kind::unconfirmed,
+       {"unconfirmed", "The state was restored, and the cluster is [on hold](holds.md#after-a-restore).",
+        "Start its members, or confirm a master with `set-writeable` or `recover`."},
+       {},
+       Effect::intended_suspension},
+      {Kind::reopened,
+       {"reopened", "`RecoverNonWriteableMaster` has made the master writable within the last ten minutes.",
+        "`pause` the cluster before you make its master read-only."},
+       {When::always, Aspect::failover, Level::notice}},
+      {Kind::undeclared,
+       {"undeclared", "The cluster is recovered automatically, and has no `Durability`. A failover can lose commits.",
+        "Run [`setup`](../how-to/migrate.md#protect-the-clusters) with the configuration file."},
+       {When::always, Aspect::durability, Level::notice}},
+      {Kind::other_site,
+       {"other-site", "No site takes writes, both do, or the standby cannot be read after an outage.",
+        "`promote` one site, or make one a standby with `set-source --standby`."},
+       {When::once, Aspect::fencing, Level::critical}},
+      {Kind::admission,
+       {"admission", "The successor would refuse clients that the master admits.",
+        "Give it the master's accounts, authentication plugins, TLS settings and limits."},
+       {When::if_it_weakens, Aspect::failover, Level::notice}},
+      {Kind::data_in_doubt,
+       {"data-in-doubt", "The master's [data is in doubt](data-in-doubt.md), so no server rejoins it automatically.",
+        "Compare the data, then `accept-data`, or replace the master."},
+       {When::always, Aspect::durability, Level::warning}},
+      {Kind::lost_host,
+       {"lost-host",
+        "A crashed master would be replaced, but not one whose [host is lost](failover.md#a-silent-master).",
+        "Declare a `Durability`, start or `forget` the named replica, or move the node."},
+       {When::if_recovered, Aspect::failover, Level::warning}},
+      {Kind::site_pair,
+       {"site-pair",
+        "The standby is not [paired](../how-to/sources.md#pair-the-sites), or the other site's group does not "
+        "answer.",
+        "`pair-sites`; if the other site is gone for good, `unpair-sites`."},
+       {When::always, Aspect::fencing, Level::warning}},
+  });
+}
+
+constexpr auto problem_rows = make_problem_rows();
+static_assert(std::ranges::equal(problem_rows, std::views::iota(0, std::to_underlying(ReadinessPoint::last_kind) + 1),
+                                 {}, [](const ProblemRow& row) { return std::to_underlying(row.kind); }),
+              "each kind needs a row, in the order of the enumerators");
+
+}  // namespace
+
+std::span<const ProblemRow> problem_table() noexcept {
+  return problem_rows;
+}
+
+const ProblemRow& problem_row(ReadinessPoint::Kind kind) noexcept {
+  return problem_rows.at(static_cast<std::size_t>(kind));
+}
+
+std::string_view to_string(ReadinessPoint::Kind kind) noexcept {
+  return problem_row(kind).text.name;
+}
+
+std::string_view to_string(ReadinessPoint::Severity severity) noexcept {
+  return enum_name(severity);
+}
+
+std::string_view to_string(Blocker::Kind kind) noexcept {
+  return enum_name(kind);
+}
+
+std::string_view to_string(Hold::Kind kind) noexcept {
+  return enum_name(kind);
+}
+
+std::string_view to_string(PlannedAction::Stage stage) noexcept {
+  return enum_name(stage);
+}
+
+bool ClusterReadiness::is_ready() const noexcept {
+  return !std::ranges::contains(points, ReadinessPoint::Severity::prevents, &ReadinessPoint::severity);
+}
+
+}  // namespace topology::supervisor
