@@ -15,10 +15,21 @@ lint_format() {
 }
 
 lint_rules() {
-  say "house rules (length, names, sleeps, layers)"
+  say "house rules (length, names, sleeps, layers, words)"
   perl "$ROOT/tests/lint/house_rules.pl" --self-test "$ROOT/tests/lint/samples" &&
     perl "$ROOT/tests/lint/house_rules.pl" "$ROOT" &&
-    perl "$ROOT/tests/lint/layers.pl" "$ROOT"
+    perl "$ROOT/tests/lint/layers.pl" "$ROOT" && lint_words
+}
+
+# Older text keeps its words until it is rewritten.
+lint_words() {
+  local release=31723db3
+  if ! git -C "$ROOT" cat-file -e "$release" 2>/dev/null; then
+    say "the words are not checked, because the commit $release is not here"
+    return 0
+  fi
+  git -C "$ROOT" diff --find-renames --no-ext-diff "$release" -- '*.cpp' '*.hpp' '*.md' '*.ts' '*.tsx' |
+    perl "$ROOT/tests/lint/words.pl"
 }
 
 lint_shell() {

@@ -59,12 +59,19 @@ sub find_sources {
   return @found;
 }
 
+# The header says what such a file is for.
+sub includes_own_header {
+  my ($text) = @_;
+  my ($name) = $file =~ m{([^/]+)\.cpp$} or return 0;
+  return $text =~ m{\A#include "(?:[^"]*/)?\Q$name\E\.hpp"};
+}
+
 sub check_text {
   my ($text, $code) = @_;
   my $lines = ($text =~ tr/\n//);
   report($max_lines, 'file-length', "$lines lines; at most $max_lines") if $lines > $max_lines;
   report(1, 'first-line', 'the first line says in one sentence what the file is for: // …')
-    unless $text =~ m{^// \S.*\S};
+    unless $text =~ m{^// \S.*\S} || includes_own_header($text);
   report(2, 'pragma-once', 'a header without #pragma once') if $file =~ /\.hpp(\.txt)?$/ && $text !~ /^#pragma once$/m;
   if ($file !~ m{tests/support/wait_until\.hpp$}) {
     # A program may pause until a time before it tries again; a test may not.

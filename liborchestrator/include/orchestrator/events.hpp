@@ -62,7 +62,7 @@ struct Event {
 struct Events {
   std::vector<Event> events{};  // the oldest first
   std::string revision{};       // for the next call
-  // Of a Subscription: the events describe every member and master, so discard what you know.
+  // A Subscription sets this if the events describe every member and master, so discard what you know.
   bool replaces_state = false;
 };
 

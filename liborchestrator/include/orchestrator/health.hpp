@@ -65,7 +65,7 @@ struct ClusterHealth {
   Answer can_switch_over = Answer::unknown;
   Answer endpoints_lead_to_master = Answer::unknown;
   std::string durability{};  // "semi-sync", "degraded", "asynchronous" or "unknown"
-  // Of the replicas whose lag is known, so without a stopped one. To wait for all, check the state of each member.
+  // A stopped replica has no known lag, and does not count. To wait for all, check the state of each member.
   std::optional<std::chrono::seconds> max_lag{};
   std::vector<Problem> problems{};                            // the worst first
   std::vector<topology::supervisor::MemberStatus> members{};  // the master first; none from a leader of release 0.4

@@ -15,7 +15,7 @@ namespace topology {
 // Of a replica's IO thread: its source is there and did not let it in. Other server errors are no sign of that: 1236
 // (ER_SOURCE_FATAL_ERROR_READING_BINLOG) stops the thread for good, and many are the replica's own.
 [[nodiscard]] bool is_connection_refusal(std::uint32_t io_errno) noexcept;
-// Of a replica's IO thread: its source cannot send the binary log from the requested position.
+// Whether a receiver's error means that its source cannot send the binary log from the requested position.
 [[nodiscard]] bool is_position_refusal(std::uint32_t io_errno) noexcept;
 
 }  // namespace topology

@@ -36,7 +36,7 @@ class ErrantEvents {
   [[nodiscard]] bool has_seen_all() const;
   // Whether all were found, and each is the statement with which a restarted server empties a MEMORY table.
   [[nodiscard]] bool only_empty_memory_tables() const;
-  // Of the last GTID event, from which a later examination can continue.
+  // The position of the last GTID event, from which a later examination can continue.
   [[nodiscard]] std::uint64_t position() const noexcept { return position_; }
 
  private:

@@ -70,7 +70,7 @@ std::error_code error(EventLoop& loop, const ConnectOptions& options) {
   return session.error().code;
 }
 
-// Of 20 attempts that fail. Each would count toward max_connect_errors, from which only the loopback address is exempt.
+// Makes 20 attempts that fail. Each would count toward max_connect_errors, which exempts only the loopback address.
 int aborted_handshakes(EventLoop& loop, const ConnectOptions& options) {
   const auto count = [] {
     const auto status = [](const std::string& name) {

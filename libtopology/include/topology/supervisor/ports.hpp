@@ -44,7 +44,7 @@ struct SitePort {
   std::function<boost::asio::awaitable<Result<std::string>>(std::string link, SiteReading)> describe{};
   // Runs this promotion there, on the cluster's present master. It continues if the call ends first.
   std::function<boost::asio::awaitable<Result<operations::Report>>(std::string link, operations::Request)> promote{};
-  // Likewise, as a dry run.
+  // Asks the other group for the dry run of a promotion.
   std::function<boost::asio::awaitable<Result<operations::Report>>(std::string link, operations::Request)> predict{};
 };
 
