@@ -8,6 +8,7 @@
 #include "policy/holds.hpp"
 #include "safety/rules.hpp"
 #include "supervisor/state/record_keeper.hpp"
+#include "topology/detail/shell_command.hpp"
 
 namespace topology::supervisor {
 
@@ -40,7 +41,7 @@ Error explained_by(Error error, const std::string& subject) {
 Error with_own_override(Error error) {
   const auto* const row = std::ranges::find(refusals, error.refusal, &RefusalRow::name);
   if (row != refusals.end() && row->can_be_allowed()) {
-    error.context = format("{}; --allow {} overrides this", safety::reason_of(error), row->name);
+    error.context = safety::reason_of(error) + shell_command("; --allow {} overrides this", row->name);
   }
   return error;
 }
