@@ -11,7 +11,7 @@
 namespace consensus {
 
 struct FileSnapshotOptions {
-  std::filesystem::path folder;  // made by open() when it is not there
+  std::filesystem::path folder{};  // made by open() when it is not there
   SnapshotFormat format = {};
 };
 

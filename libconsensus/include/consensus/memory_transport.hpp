@@ -91,8 +91,8 @@ class MemoryNetwork {
 };
 
 struct MemoryTransportOptions {
-  std::string group;  // nodes of other groups are not spoken with
-  std::string address;
+  std::string group{};  // nodes of other groups are not spoken with
+  std::string address{};
 };
 
 // Every message, manifest and error passes through the codec of the real transport. Differences to it: messages are not

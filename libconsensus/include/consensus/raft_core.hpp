@@ -24,7 +24,7 @@ enum class ReadMode {
 };
 
 struct CoreOptions {
-  NodeId id;
+  NodeId id{};
   // A follower that hears nothing campaigns after a random time in [election_timeout, 2 * election_timeout).
   Duration election_timeout = std::chrono::milliseconds(500);
   Duration heartbeat_interval = std::chrono::milliseconds(100);

@@ -23,7 +23,7 @@ enum class TornTail {
 
 struct SqliteLogOptions {
   // The database. Its folder is made when it is not there; beside it lie the files "-wal", "-acknowledged", "-lock".
-  std::filesystem::path file;
+  std::filesystem::path file{};
   // Beyond this many bytes of write-ahead log a write() pays for the checkpoint that maintain() was not called for.
   std::uint64_t wal_limit_bytes = 128U << 20U;
   // Entries are refused (no_space) that would make the files grow into the last so many free bytes of the disk: one

@@ -32,8 +32,8 @@ struct TcpTls {
 };
 
 struct TcpTransportOptions {
-  std::string group;            // nodes of other groups are refused
-  std::string listen;           // "host:port", "[::]:port"; port 0: any that is free
+  std::string group{};          // nodes of other groups are refused
+  std::string listen{};         // "host:port", "[::]:port"; port 0: any that is free
   std::string address{};        // where the others reach this node, "host:port"; empty: where it listens
   std::optional<TcpTls> tls{};  // none: in the clear
   std::size_t max_message_bytes = 64 * 1024 * 1024;  // also of a snapshot's chunk; a peer that sends more is cut off

@@ -16,7 +16,7 @@ struct SwitchSiteOptions {
   bool dry_run = false;
   std::vector<std::string> allow{};  // refusals of closing the primary, such as "version"; see topology/refusal.hpp
   std::string id{};                  // see Control
-  Control::OnStep on_step;
+  Control::OnStep on_step{};
 };
 
 struct SwitchSiteReport {

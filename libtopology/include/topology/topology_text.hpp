@@ -21,8 +21,8 @@ struct TopologyTextOptions {
   TopologyFormat format = TopologyFormat::plain;
   SystemTime now{};
   ViewPolicy policy{};
-  std::function<bool(const InstanceKey&)> is_downtimed;
-  std::function<std::vector<std::string>(const InstanceKey&)> tags;  // "name" or "name=value", in order
+  std::function<bool(const InstanceKey&)> is_downtimed{};
+  std::function<std::vector<std::string>(const InstanceKey&)> tags{};  // "name" or "name=value", in order
 };
 
 // Lines joined by newlines, none at the end. The root has depth 0; co-masters are each a branch of depth 1 that does

@@ -58,6 +58,10 @@ boost::asio::awaitable<int> investigate(topology::FailureDetector& detector) {
 int try_topology() {
   const auto executed = topology::MysqlGtidSet::parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5:7");
   int wrong = expect(executed && executed->count() == 6, "a GTID set");
+  const auto error = topology::make_error(topology::Errc::timeout, "db1");
+  wrong += expect(std::format("{:>9} {} {}", InstanceKey{"db1", 3306}, topology::Flavour::mysql, error) ==
+                      " db1:3306 " + std::string(to_string(topology::Flavour::mysql)) + " db1: timed out",
+                  "std::format prints a key, an enumerator and an error");
   const auto settings = std::make_shared<topology::mysql::ProbeSettings>();
   {
     boost::asio::io_context context;

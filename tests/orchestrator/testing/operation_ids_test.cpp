@@ -5,10 +5,7 @@ namespace orchestrator::testing {
 namespace {
 
 SwitchoverOptions with_id(std::string id, std::optional<topology::InstanceKey> candidate = std::nullopt) {
-  SwitchoverOptions options;
-  options.id = std::move(id);
-  options.candidate = std::move(candidate);
-  return options;
+  return {.candidate = std::move(candidate), .id = std::move(id)};
 }
 
 // Sends the call, and leaves it as a tool does that is canceled. The loop must outlive the operation.
