@@ -1,5 +1,6 @@
 // A cluster from `orchestrator setup` that also replicates from an outside source.
 #include <boost/json.hpp>
+#include <format>
 
 #include "boundary/boundary.hpp"
 #include "routine/newcomer.hpp"
@@ -117,6 +118,17 @@ void check_rewind(FedCluster& shop) {
   REQUIRE(shop.is_fed());
 }
 
+// The list of sources of such a channel would not move with the master.
+void check_refuses_automatic_failover(FedCluster& shop) {
+  auto& master = shop.servers[0];
+  master.execute(
+      std::format("CHANGE REPLICATION SOURCE TO SOURCE_HOST = '{}', SOURCE_PORT = {}, SOURCE_AUTO_POSITION = 1, "
+                  "SOURCE_CONNECTION_AUTO_FAILOVER = 1 FOR CHANNEL 'legacy'",
+                  shop.source.host(), shop.source.port()));
+  CHECK(shop.dba.sees({"set-source", "shop", shop.source.endpoint()}, 1, "has SOURCE_CONNECTION_AUTO_FAILOVER"));
+  master.execute("RESET REPLICA ALL FOR CHANNEL 'legacy'");
+}
+
 void check_fed_cluster(sandbox::Flavour flavour) {
   FedCluster shop(flavour);
   shop.user.protect();
@@ -127,6 +139,7 @@ void check_fed_cluster(sandbox::Flavour flavour) {
   e2e::Client feeder([&] { return shop.source.endpoint(); });
   REQUIRE(feeder.makes_progress(3, patience));
   check_refusals(shop);
+  if (flavour == sandbox::Flavour::mysql) check_refuses_automatic_failover(shop);
   REQUIRE(shop.dba.gets(with_names(commands[0], {{"legacy:3306", shop.source.endpoint()}}), 0, "replicates from"));
   REQUIRE(shop.dba.sees(commands[1], 0, "the master also replicates from " + shop.source.endpoint()));
   REQUIRE(shop.is_fed());
