@@ -102,7 +102,7 @@ Admin::Outcome<topology::mysql::ResultSet> Admin::execute(std::string statement,
 }
 
 Admin::Outcome<topology::mysql::ResultSet> Admin::query(std::string statement, Deadline deadline) {
-  CO_TRY(co_await take_turn(deadline));
+  CO_TRY_ASSIGN([[maybe_unused]] const auto turn, co_await take_turn(deadline));
   co_return co_await execute(std::move(statement), deadline);
 }
 
@@ -116,7 +116,7 @@ Admin::Outcome<void> Admin::read_tables(Deadline deadline) {
 }
 
 Admin::Outcome<void> Admin::read(Deadline deadline) {
-  CO_TRY(co_await take_turn(deadline));
+  CO_TRY_ASSIGN([[maybe_unused]] const auto turn, co_await take_turn(deadline));
   co_return co_await read_tables(deadline);
 }
 
@@ -180,7 +180,7 @@ Admin::Outcome<void> Admin::save(Deadline deadline) {
   if (!is_unsaved_) {
     co_return kvstore::Result<void>();
   }
-  CO_TRY(co_await take_turn(deadline));
+  CO_TRY_ASSIGN([[maybe_unused]] const auto turn, co_await take_turn(deadline));
   co_return co_await save_if_idle(deadline);
 }
 
