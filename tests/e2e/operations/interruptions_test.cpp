@@ -40,6 +40,7 @@ struct Case {
   std::string question{};  // its rows on the instance show an effect that the replication settings do not
   bool changes_data = false;
   bool needs_mysql = false;
+  bool may_stop_halfway = false;  // with its channel stopped or removed, until the operation is requested again
 };
 
 std::vector<Case> all_cases() {
@@ -51,7 +52,8 @@ std::vector<Case> all_cases() {
        .value = "rewind",
        .statements = {errant},
        .question = "SELECT * FROM app.t",
-       .changes_data = true},
+       .changes_data = true,
+       .may_stop_halfway = true},
       {.name = "repair", .statements = {{3, "SET GLOBAL read_only = 0"}}},
       {"relocate", 3, 2},
       {"relocate-replicas", 0, 2},
@@ -92,7 +94,7 @@ std::vector<Case> all_cases() {
       {.name = "gtid-errant-reset-master", .statements = {errant}, .changes_data = true, .needs_mysql = true},
       {.name = "gtid-errant-inject-empty", .statements = {errant}, .changes_data = true, .needs_mysql = true},
       {.name = "set-source", .instance = 0, .changes_data = true},
-      {.name = "remove-source", .instance = 0, .earlier = "set-source", .changes_data = true},
+      {.name = "remove-source", .instance = 0, .earlier = "set-source", .changes_data = true, .may_stop_halfway = true},
   };
 }
 
@@ -242,11 +244,10 @@ class Trial {
     const auto repeated = blocking(control_->run(request_));
     CHECK((repeated && repeated->has_succeeded()) == is_done);
     CHECK((is_done || (victim == Victim::leader && ended.state == OperationState::failed)));
-    // A rebuild that has begun leaves its server without a source, and status then asks for its repetition.
     const bool admits_changes = !is_done && e2e::contains(ended.message, "remain");
     const auto is_expected = [&](const std::string& fact) {
       return e2e::contains(is_done ? after : before, fact) ||
-             (admits_changes && (e2e::contains(after, fact) || case_.name == "rebuild"));
+             (admits_changes && (e2e::contains(after, fact) || case_.may_stop_halfway));
     };
     std::string found;
     const auto is_as_reported = [&] {
