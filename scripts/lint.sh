@@ -53,19 +53,19 @@ group_checks() {
     | [.[0][0], .[][1]] | join(" ")'
 }
 
-# lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Each is compiled alone, so this also
-# finds a missing include that the unity build hides.
+# lint_tidy [COMMIT]: all sources, or those that changes since COMMIT affect. Sources are also parsed alone, which finds
+# a missing include that the unity build hides. With COMMIT, that is limited, so that a wide change fits into CI.
 lint_tidy() {
   local checks
   install_packages "${BUILD_PACKAGES[@]}" "${TIDY_PACKAGES[@]}"
   (cd "$ROOT" && build dev build.ninja) || return 1
   if [[ -z $1 ]]; then
-    checks=$(list_sources '\.cpp$' | sed 's/^/tidy /')
+    checks=$(list_sources '\.cpp$' | sed 's/.*/tidy &\nsyntax &/')
   else
-    checks=$(cd "$ROOT" && scripts/affected_sources.sh "$1") ||
+    checks=$(cd "$ROOT" && scripts/affected_sources.pl "$1" 60) ||
       { complain "$1 is no commit here; a shallow clone needs: git fetch --unshallow"; return 1; }
   fi
-  say "clang-tidy-22 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks") more"
+  say "clang-tidy-22 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks")"
   mkdir -p "$CACHE_DIR/tidy"
   (cd "$ROOT" && group_checks <<<"$checks" | xargs -r -L 1 -P "$(job_count)" scripts/tidy_unit.sh build-dev "$CACHE_DIR/tidy")
 }

@@ -2,8 +2,8 @@
 # tidy_unit.sh BUILD CACHE tidy|syntax FILE…: checks sources that BUILD compiles with the same options. Run it from the
 # root of the checkout. CACHE remembers which contents were clean.
 #
-# clang-tidy spends most of its time on the headers of Boost, so it reads all the sources as one file. Each source is
-# then parsed alone, which finds a missing include.
+# clang-tidy spends most of its time on the headers of Boost, so it reads all the sources as one file. The check
+# "syntax" parses each source alone, which finds a missing include.
 set -euo pipefail
 build=$1 cache=$2 kind=$3
 shift 3
@@ -61,7 +61,7 @@ tidy_together() {
 
 ((${#pending[@]} == 0)) || tidy_together "${pending[@]}"
 for file; do
-  [[ -e ${stamps[$file]}.syntax ]] && continue
+  [[ $kind == tidy || -e ${stamps[$file]}.syntax ]] && continue
   if check "$PWD/$file" clang-check-22; then touch "${stamps[$file]}.syntax"; else cat "$work/findings" && status=1; fi
 done
 exit $status

@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 expect() {
-  diff <(printf '%s' "$1") <("$script" "$tree" || echo failed)
+  diff <(printf '%s' "$1") <("$script" "$tree" "${@:2}" || echo failed)
 }
 
 mkdir -p src/{one,other}
@@ -23,9 +23,13 @@ expect ''
 
 # A header is checked through one of its users.
 echo 'struct Group;' >>src/one/group.hpp
-expect $'tidy src/one/direct.cpp\n'
+expect $'tidy src/one/direct.cpp\nsyntax src/one/direct.cpp\n'
 
 # A lost include affects all users, but not those of another header with the same name.
 echo 'struct Group;' >src/one/group.hpp
 touch src/new.cpp
-expect $'tidy src/new.cpp\ntidy src/one/direct.cpp\nsyntax src/one/indirect.cpp\n'
+tidy=$'tidy src/new.cpp\ntidy src/one/direct.cpp\n'
+expect "$tidy"$'syntax src/new.cpp\nsyntax src/one/direct.cpp\nsyntax src/one/indirect.cpp\n'
+
+# The limit leaves out no check of clang-tidy.
+expect "$tidy"$'syntax src/new.cpp\n' 1
