@@ -20,7 +20,7 @@ concept HasTextForm = requires(const Value& value) { value.to_string(); } || req
 // A program's own specialization for one of these types takes precedence.
 template <orchestrator::HasTextForm Value>
   requires requires(const Value& value) { enable_formatter(value); }
-struct std::formatter<Value> : std::formatter<std::string_view> {
+struct std::formatter<Value> : std::formatter<std::string_view> {  // NOLINT(*-std-namespace-modification): our types
   template <class Context>
   typename Context::iterator format(const Value& value, Context& context) const {
     if constexpr (std::is_enum_v<Value>) {
