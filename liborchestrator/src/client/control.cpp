@@ -247,7 +247,7 @@ Control::Pending<std::vector<topology::supervisor::RunningOperation>> Control::r
   return perform<std::vector<topology::supervisor::RunningOperation>>(*this, legacy_reading("running-operations"));
 }
 
-Control::Pending<RecoverResult> Control::recover(Key failed, const RecoverOptions& options) {
+Control::Pending<RecoverResult> Control::recover(const Key& failed, const RecoverOptions& options) {
   const auto path =
       "instances" + segments_of(failed) + "/recover" + (options.candidate ? segments_of(*options.candidate) : "");
   return perform<RecoverResult>(*this, long_action(path, {}, options, options.dry_run));
@@ -299,7 +299,7 @@ Control::Pending<DrainReport> Control::retire_servers(const std::vector<Instance
   return perform<DrainReport>(*this, drain_request("retire", "instances", key_list(servers), options));
 }
 
-Control::Pending<void> Control::accept_data(Key replica, std::string_view comment) {
+Control::Pending<void> Control::accept_data(const Key& replica, std::string_view comment) {
   return perform<void>(*this, action_on(replica, "acknowledge-errant", {{"comment", comment}}));
 }
 
@@ -348,57 +348,56 @@ Control::Pending<void> Control::enable_recoveries() {
   return perform<void>(*this, action("automation/enable"));
 }
 
-Control::Pending<void> Control::discover(Key instance) {
-  const InstanceKey key = instance;
-  return perform<void>(*this, action("discover", {{"host", key.hostname}, {"port", std::to_string(key.port)}}));
+Control::Pending<void> Control::discover(const Key& instance) {
+  return perform<void>(*this,
+                       action("discover", {{"host", instance.hostname}, {"port", std::to_string(instance.port)}}));
 }
 
-Control::Pending<void> Control::begin_joining(std::string_view cluster, Key server) {
-  const InstanceKey key = server;
-  return perform<void>(*this, cluster_action(cluster, "begin-joining", {{"server", key.to_string()}}));
+Control::Pending<void> Control::begin_joining(std::string_view cluster, const Key& server) {
+  return perform<void>(*this, cluster_action(cluster, "begin-joining", {{"server", server.to_string()}}));
 }
 
-Control::Pending<CopyCheck> Control::check_copy(Key donor, Key server) {
-  const InstanceKey key = server;
+Control::Pending<CopyCheck> Control::check_copy(const Key& donor, const Key& server) {
   return perform<CopyCheck>(*this, ControlRequest{.path = "instances" + segments_of(donor) +
-                                                          "/copy-check?server=" + percent_encode(key.to_string()),
+                                                          "/copy-check?server=" + percent_encode(server.to_string()),
                                                   .takes_long = true,
                                                   .form = ControlRequest::Form::object});
 }
 
-Control::Pending<void> Control::forget(Key instance) {
+Control::Pending<void> Control::forget(const Key& instance) {
   return perform<void>(*this, action_on(instance, "forget"));
 }
 
-Control::Pending<void> Control::begin_downtime(Key instance, std::string_view owner, std::string_view reason,
+Control::Pending<void> Control::begin_downtime(const Key& instance, std::string_view owner, std::string_view reason,
                                                std::chrono::seconds duration) {
   if (duration.count() <= 0) return perform<void>(*this, bad_argument("a downtime needs a positive duration"));
   const json::object body{{"owner", owner}, {"reason", reason}, {"duration", std::to_string(duration.count()) + "s"}};
   return perform<void>(*this, action_on(instance, "begin-downtime", body));
 }
 
-Control::Pending<void> Control::end_downtime(Key instance) {
+Control::Pending<void> Control::end_downtime(const Key& instance) {
   return perform<void>(*this, action_on(instance, "end-downtime"));
 }
 
-Control::Pending<void> Control::begin_maintenance(Key instance, std::string_view owner, std::string_view reason) {
+Control::Pending<void> Control::begin_maintenance(const Key& instance, std::string_view owner,
+                                                  std::string_view reason) {
   return perform<void>(*this, action_on(instance, "begin-maintenance", {{"owner", owner}, {"reason", reason}}));
 }
 
-Control::Pending<void> Control::end_maintenance(Key instance) {
+Control::Pending<void> Control::end_maintenance(const Key& instance) {
   return perform<void>(*this, action_on(instance, "end-maintenance"));
 }
 
-Control::Pending<void> Control::set_promotion_rule(Key instance, topology::PromotionRule rule) {
+Control::Pending<void> Control::set_promotion_rule(const Key& instance, topology::PromotionRule rule) {
   return perform<void>(*this,
                        action_on(instance, "set-promotion-rule", {{"promotionRule", topology::to_string(rule)}}));
 }
 
-Control::Pending<void> Control::tag(Key instance, std::string_view text) {
+Control::Pending<void> Control::tag(const Key& instance, std::string_view text) {
   return perform<void>(*this, action_on(instance, "tag", {{"tag", text}}));
 }
 
-Control::Pending<void> Control::untag(Key instance, std::string_view name) {
+Control::Pending<void> Control::untag(const Key& instance, std::string_view name) {
   return perform<void>(*this, action_on(instance, "untag", {{"tagName", name}}));
 }
 

@@ -87,8 +87,8 @@ Control::Pending<ReplicaPlan> run_addition(ReplicaAddition addition, Control::On
 
 }  // namespace
 
-Control::Pending<ReplicaPlan> Control::add_replica(std::string_view cluster, Key server, const ReplicaOptions& options,
-                                                   OnStep on_step) {
+Control::Pending<ReplicaPlan> Control::add_replica(std::string_view cluster, const Key& server,
+                                                   const ReplicaOptions& options, OnStep on_step) {
   return run_addition(ReplicaAddition(*this, cluster, server, options), std::move(on_step));
 }
 
