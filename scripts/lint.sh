@@ -62,7 +62,7 @@ lint_tidy() {
   if [[ -z $1 ]]; then
     checks=$(list_sources '\.cpp$' | sed 's/.*/tidy &\nsyntax &/')
   else
-    checks=$(cd "$ROOT" && scripts/affected_sources.pl "$1" 60) ||
+    checks=$(cd "$ROOT" && scripts/affected_sources.pl "$1" 40) ||
       { complain "$1 is no commit here; a shallow clone needs: git fetch --unshallow"; return 1; }
   fi
   say "clang-tidy-22 on $(grep -c ^tidy <<<"$checks") files, and the includes of $(grep -c ^syntax <<<"$checks")"
