@@ -12,6 +12,7 @@
 #include "sandbox/accounts.hpp"
 #include "sandbox/topology.hpp"
 #include "text.hpp"
+#include "topology/operations/table.hpp"
 #include "wait_until.hpp"
 
 namespace {
