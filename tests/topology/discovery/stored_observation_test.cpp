@@ -195,6 +195,46 @@ TEST_CASE("stored times from a fast clock are moved back, and keep their distanc
   CHECK(stored[1].not_receiving_since == now - 10s);
 }
 
+TEST_CASE("an observation of release 0.8 is written again with the same bytes, and the members added since") {
+  std::string released =
+      R"({"instance":{"key":{"hostname":"127.0.0.1","port":15378},"version":{"flavour":2,"number":{"major":10,)"
+      R"("minor":11,"patch":19},"text":"10.11.19-MariaDB-0+deb12u1-log","comment":"Debian 12"},)"
+      R"("server_uuid":"03062476-c1b2-8fbb-bcb7-a43ae9ec6517","server_id":2,"hostname":"db2",)"
+      R"("report_host":"127.0.0.1","report_port":15378,"uptime":2,"started":1799585476,"read_only":true,)"
+      R"("super_read_only":false,"log_bin":true,"log_replica_updates":true,"binlog_format":"ROW",)"
+      R"("binlog_row_image":"FULL","self_coordinates":{"file":"binlog.000001","position":325,"type":0},)"
+      R"("gtid_mode":"","executed_gtid_set":"","purged_gtid_set":"","gtid_binlog_state":"","channels":[{"name":"",)"
+      R"("source":{"hostname":"127.0.0.1","port":26824},"source_uuid":"","source_server_id":1,"user":"repl",)"
+      R"("io_thread":1,"sql_thread":1,"read_coordinates":{"file":"binlog.000001","position":325,"type":0},)"
+      R"("exec_coordinates":{"file":"binlog.000001","position":325,"type":0},)"
+      R"("relay_coordinates":{"file":"relay.000002","position":621,"type":1},"last_io_errno":0,"last_io_error":"",)"
+      R"("last_sql_errno":0,"last_sql_error":"","behind_source":0,"sql_delay":0,"auto_position":false,)"
+      R"("mariadb_using_gtid":"Slave_Pos","retrieved_gtid_set":"","has_filters":false,"tls":{"allowed":false,)"
+      R"("ca_file":"","ca_path":"","certificate":"","cipher":"","crl_file":"","crl_path":"","key":"",)"
+      R"("verify_server_certificate":false,"tls_version":"","ciphersuites":"","source_public_key_path":"",)"
+      R"("get_source_public_key":null},"filters":"","has_until_condition":false,"ignored_server_ids":[],)"
+      R"("do_domain_ids":[],"ignored_domain_ids":[],"has_stopped_at_until":false}],"replicas":[],"lag":0,)"
+      R"("replication_credentials_available":false,"has_replication_credentials":true,)"
+      R"("semi_sync":{"available":true,"master_plugin_new_words":false,"replica_plugin_new_words":false,)"
+      R"("master_enabled":false,"replica_enabled":false,"master_timeout":10000,"master_wait_for_replica_count":1,)"
+      R"("wait_point":"AFTER_COMMIT","master_status":false,"master_clients":0,"replica_status":false,)"
+      R"("master_no_transactions":0,"priority":0,"master_off_times":0},"group":{"name":"","single_primary":false,)"
+      R"("member_state":"","member_role":"","members":[],"primary":{"hostname":"","port":0}},)"
+      R"("attributes":{"instance_alias":"","cluster_alias":"","cluster_domain":"","data_center":"","region":"",)"
+      R"("physical_environment":"","promotion_rule":null,"has_pseudo_gtid":false},)"
+      R"("data_directory":"/var/lib/mysql/","replication_filters":"","binlog_filters":"","is_galera_node":false,)"
+      R"("full_hostname":"","source_hostname":"","offline_mode":false,"transaction_read_only":false,)"
+      R"("gtid_domain_id":0,"bytes_received":5714,"outside_channels":[],"dump_hosts":[],"flushes_data":true,)"
+      R"("syncs_binlog":true,"has_recovery_role":false,"connections":1,"max_connections":100,"requires_tls":false,)"
+      R"("lacks_semi_sync_source":false,"gtid_slave_pos":""},"warnings":[]})";
+  const auto stored = from_stored(released);
+  REQUIRE(stored);
+  Observation observation;
+  observation.instance = stored->instance;
+  released.insert(released.rfind(R"(},"warnings")"), R"(,"skipped_errors":"")");
+  CHECK(to_stored(observation) == released);
+}
+
 TEST_CASE("an instance that was never measured is stored as that") {
   const auto stored = from_stored(to_stored({}));
   REQUIRE(stored);
