@@ -162,7 +162,7 @@ class Trial {
   }
 
   void start_node() {
-    node_->start({"/usr/bin/env", "LD_PRELOAD=" STATEMENT_GATE_LIBRARY, "STATEMENT_GATE=" + gate_,
+    node_->start({"/usr/bin/env", std::format("LD_PRELOAD={}", STATEMENT_GATE_LIBRARY), "STATEMENT_GATE=" + gate_,
                   "STATEMENT_GATE_AFTER=", "ASAN_OPTIONS=verify_asan_link_order=0"});
   }
 
